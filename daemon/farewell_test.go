@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/stall"
 	"cairn/converge/verdict"
 	"cairn/daemon"
+	"cairn/p2p"
 	"cairn/test/testenv"
 )
 
@@ -38,8 +40,7 @@ func TestFarewellFromTheFutureHoldsWaitsBehindRelay(t *testing.T) {
 				time.Sleep(15 * time.Second)
 				fast.generate(9)
 				time.Sleep(200 * time.Millisecond) // the blocks reach the relay
-				fast.Close()
-				v.nodes = slices.DeleteFunc(v.nodes, func(n *testNode) bool { return n == fast })
+				v.stop(fast)
 				if isLate {
 					shop = v.joinAs("shop", relay)
 				}
@@ -108,5 +109,156 @@ func TestPausedMinerKeepsItsStatedRate(t *testing.T) {
 		if o := teacher.opinionOf(rosa); o == nil || o.Hashrate == nil || *o.Hashrate < 800 {
 			t.Errorf("the teacher does not know that rosa mines 1,000 hashes a second: %+v", o)
 		}
+	})
+}
+
+// stop shuts a node down in order, and takes it off the list of running nodes.
+func (v *virtual) stop(n *testNode) {
+	n.Close()
+	v.nodes = slices.DeleteFunc(v.nodes, func(other *testNode) bool { return other == n })
+}
+
+// The shop has enough space, but the blocks never reach it:
+//
+//	miner ── hub ── shop
+func TestFarewellHoldsWaitsBehindRelayWithFullDisk(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		var d disk
+		hub := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.CheckDiskSpace = d.room
+			return cfg
+		})
+		miner, shop := v.joinAs("miner", hub), v.joinAs("shop", hub)
+		time.Sleep(15 * time.Second)
+		block := shop.generate(2)[0]
+		v.within(time.Minute, "all have the block", sameTip(hub, miner, shop))
+		d.full.Store(true)
+		miner.invalidate(block)
+		time.Sleep(5 * time.Second) // so that the new blocks differ
+		miner.generate(20)
+		v.stop(miner)
+		time.Sleep(2 * time.Second)
+		d.full.Store(false)
+		shop.generate(6)
+		time.Sleep(time.Minute)
+		v.wantNoVerdict(shop, block, stall.PeerAway)
+
+		v.nodes = append(v.nodes, miner.restart())
+		v.awaitOutcome(shop, block, verdict.RuledOut)
+	})
+}
+
+// The miner stops before the shop has asked for its headers, or before it has their blocks.
+func TestFarewellHoldsWaitsAfterBriefReturnOnSlowLink(t *testing.T) {
+	for _, stay := range []time.Duration{0, 1500 * time.Millisecond} {
+		t.Run(stay.String(), func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				v := newVirtual(t, chain.Regtest())
+				shop, miner := v.pair()
+				miner.online(false)
+				block := shop.generate(8)[0]
+				time.Sleep(5 * time.Second) // so that the miner's blocks differ
+				miner.generate(20)
+				v.slow.Store(int64(500*time.Millisecond - linkDelay))
+				miner.online(true)
+				v.within(time.Minute, "the miner is back", func() bool { return len(shop.peers()) == 1 && len(miner.peers()) == 1 })
+				time.Sleep(stay)
+				v.stop(miner)
+				for range 60 {
+					if shop.confirms(block) {
+						t.Fatalf("the shop confirms beside a heavier chain; its view of the miner is %+v", shop.opinionOf(miner))
+					}
+					time.Sleep(time.Second)
+				}
+			})
+		})
+	}
+}
+
+// The last block may be lost, and no other miner makes up for it.
+func TestFarewellJustAfterABlockDelaysNoWait(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		hub := v.join(nil)
+		miner, shop := v.joinAs("miner", hub), v.joinAs("shop", hub)
+		time.Sleep(15 * time.Second)
+		block := miner.generate(6)[0]
+		v.within(time.Minute, "the shop confirms", func() bool { return shop.confirms(block) })
+		miner.generate(1)
+		v.stop(miner)
+		time.Sleep(time.Second)
+		v.within(15*time.Second, "both confirm", all(v.nodes, func(n *testNode) bool { return n.confirms(block) }))
+	})
+}
+
+// Ann and bob have mined slowly at home, so their chain is higher than that of the class, but lighter. Ann hands bob's
+// farewell over, and nobody else ever gets its blocks:
+//
+//	ann ── teacher ── cat
+func TestFarewellWithYesterdaysLighterChainDelaysNoWait(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, quick(t))
+		home := newClock(-24 * time.Hour)
+		ann := v.join(home.drive)
+		bob := v.join(home.drive)
+		linked(t, 1, ann, bob)
+		for range 20 {
+			home.off.Add(int64(time.Minute)) // which halves the difficulty
+			bob.generate(1)
+			v.within(time.Minute, "ann has the block", sameTip(ann, bob))
+		}
+		homework := bob.tip()
+		v.stop(bob)
+		v.stop(ann)
+
+		home.off.Store(0)
+		teacher := v.joinAs("teacher")
+		v.joinAs("cat", teacher)
+		teacher.generate(8)
+		ann = ann.restart()
+		v.nodes = append(v.nodes, ann)
+		ann.connect(teacher)
+		v.within(time.Minute, "ann has joined the class", sameTip(v.nodes...))
+		time.Sleep(15 * time.Second)
+		v.confirmOnAll(teacher)
+		if ours := teacher.tip(); homework.Height <= ours.Height {
+			t.Errorf("the chain %+v is not higher than %+v", homework, ours)
+		}
+	})
+}
+
+// confirmOnAll mines six blocks, and waits until all running nodes confirm the first.
+func (v *virtual) confirmOnAll(miner *testNode) {
+	v.Helper()
+	block := miner.generate(6)[0]
+	took := v.within(15*time.Second, "all confirm", all(v.nodes, func(n *testNode) bool { return n.confirms(block) }))
+	v.Logf("all nodes confirm a block after %v", took)
+}
+
+// The others refuse the first block of the stuck node, and so lack its heavier chain:
+//
+//	stuck ── hub ── shop
+func TestFarewellOfDismissedStuckNodeDelaysNoWait(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		hub := v.join(nil)
+		stuck, shop := v.joinAs("stuck", hub), v.joinAs("shop", hub)
+		time.Sleep(15 * time.Second)
+		refused := stuck.generate(2)[1]
+		v.within(time.Minute, "all have the block", sameTip(v.nodes...))
+		hub.invalidate(refused)
+		shop.invalidate(refused)
+		stuck.generate(30)
+		time.Sleep(15 * time.Second)
+		for _, n := range []*testNode{hub, shop} {
+			if len(dismiss(n, p2p.Name(stuck.self))) != 1 {
+				t.Fatalf("not dismissed: %+v", n.opinionOf(stuck))
+			}
+		}
+		v.stop(stuck)
+		time.Sleep(time.Second)
+		v.joinAs("newcomer", hub)
+		v.confirmOnAll(hub)
 	})
 }

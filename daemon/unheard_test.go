@@ -155,7 +155,7 @@ func TestVerdictAwaitsChainThatAStoppedPeerSentToAFullDisk(t *testing.T) {
 				s.nodes = []*testNode{s.shop}
 				s.shop.generate(2)
 				time.Sleep(time.Minute)
-				s.wantNoVerdict(s.shop, s.block, stall.DiskFull)
+				s.wantNoVerdict(s.shop, s.block, stall.PeerAway)
 
 				dismiss(s.shop, "")
 				s.nodes[0] = s.shop.restart() // the census from the time without space is obsolete

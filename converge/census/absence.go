@@ -14,7 +14,7 @@ func (c *Census) addAbsence(now, step chain.Time) {
 		return
 	}
 	for _, r := range c.records {
-		if c.hasLeftUnfetchedChain(r) { // its time passes even if it is a named peer, because it has said goodbye
+		if r.State == Gone { // its time passes even while a named peer is missing, because it mines no more
 			r.Absent += step
 		}
 	}

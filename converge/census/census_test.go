@@ -277,6 +277,7 @@ func TestDismissLastsUntilStuckNodeIsOnOurChain(t *testing.T) {
 		"it is still behind":        {stuck, claimAt("ann", 39, start), Dismissed},
 		"it extends another branch": {stuck, forked, Dismissed},
 		"it is ahead of our chain":  {stuck, claimAt("ann", 51, start), Dismissed},
+		"it stops on that branch":   {stuck, forked.Farewell(), Dismissed},
 		"it was only silent":        {Record{State: Dismissed}, forked, Active},
 		"it has restarted since":    {Record{State: Gone, Rejoin: 40}, forked, Active},
 	} {

@@ -85,6 +85,7 @@ func TestPaceCountsFromAClaimDuringTheShutdown(t *testing.T) {
 
 func TestNamedPeerCountsUntilItsGoodbye(t *testing.T) {
 	o := newObserver("student")
+	o.height = 2
 	o.SetNamed(map[string]node.Peer{"host": ""})
 	o.wantCounted(t, "host")
 	o.SetNamed(map[string]node.Peer{"host": "teacher"})

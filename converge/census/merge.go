@@ -79,7 +79,7 @@ func (r *Record) isCorrectedBy(news *Report) bool {
 		return false
 	case r.State == Dismissed: // the same claim again is no sign of life
 		return false
-	case news.Claim.IsFarewell(): // its times do not affect a verdict
+	case news.Claim.IsFarewell(): // a shorter absence or a greater age would make no verdict more cautious
 		return false
 	case news.Absent+timeouts.Card < r.Absent: // the sender will miss the node for much longer
 		return true

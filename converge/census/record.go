@@ -27,7 +27,7 @@ type Record struct {
 
 	Tip     chain.Hash `json:"tip,omitzero"` // zero if unknown
 	Height  uint64     `json:"height,omitempty"`
-	Work    chain.Work `json:"work,omitzero"`
+	Work    chain.Work `json:"work,omitzero"`     // zero if unknown; an estimate after a farewell
 	Counter uint64     `json:"counter,omitempty"` // counter of its last claim
 
 	// when this node, or the sender of a report, started after an orderly shutdown of more than timeouts.Absence, if that
@@ -45,9 +45,6 @@ type Record struct {
 	WasIdle bool `json:"was_idle,omitempty"` // whether the last card that `peers off` has dropped stated a hash rate of zero
 	Local   bool `json:"local,omitempty"`    // whether its data directory is among those of this user, or was at its last claim
 
-	// whether this node may have dropped its blocks for lack of disk space, and has not caught up with it since
-	Unfetched bool `json:"unfetched,omitempty"`
-
 	// The folder in which this node last met it, and the copies in which it had met it before, as
 	// neighbour.Folder.Pair.
 	Folder         string   `json:"folder,omitempty"`
@@ -62,7 +59,7 @@ type Record struct {
 	dropped  bool       // whether the user has closed the last connection to it
 	restored bool       // whether nothing has happened to it since it was read from disk
 
-	withWork node.TipClaim // its last signed claim other than a farewell, which states no work
+	withWork node.TipClaim // its last claim other than a farewell, which states no work
 }
 
 // tipAt is the tip of a node, with its height.
@@ -127,12 +124,13 @@ func (r *Record) setClaim(t *node.TipClaim, tip chain.Hash, made chain.Time) {
 	}
 	r.Tip = tip
 	r.Height = t.Height
-	r.Work = t.Work
+	r.Work = r.workOf(t)
 	r.Counter = t.Counter
 	r.Heard = made
 	r.Absent = 0
 	r.Hearsay = false
 	r.restored = false
+	r.noteWork(t)
 }
 
 func (r *Record) setResumed(at chain.Time, told bool) {
@@ -145,9 +143,7 @@ func (r *Record) setSignedClaim(t node.TipClaim, sig []byte, made chain.Time) {
 	r.report.Claim = t
 	r.report.ClaimSig = sig
 	r.report.Made = made
-	if !t.IsFarewell() {
-		r.withWork = t
-	}
+	r.noteWork(&t)
 }
 
 func (r *Record) hasSignedClaim() bool { return r.report.Claim.Peer != "" }

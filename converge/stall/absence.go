@@ -38,13 +38,13 @@ func (f Facts) curableAbsence(code string, away group) *Cause {
 	return newCause(code, "%s %s not connected, %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
 }
 
-// unfetchedChain returns the cause if peers have stopped before this node had room for their better chain.
+// unfetchedChain returns the cause if peers have stopped with a better chain that this node lacks.
 func (f Facts) unfetchedChain(away group) *Cause {
 	g := away.where(func(p Peer) bool { return p.Unfetched })
 	if len(g) == 0 {
 		return nil
 	}
-	return newCause(DiskFull, "%s %s stopped with a better chain, whose blocks this node has dropped for lack of disk space: "+
+	return newCause(PeerAway, "%s %s stopped with a better chain, whose blocks this node lacks: "+
 		"start or connect a node that has them, and check with %s; "+lastResort, g, g.verb("has", "have"), listPeers, f.dismiss(g)).as(NoSource)
 }
 
