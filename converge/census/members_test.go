@@ -180,7 +180,9 @@ func TestPaceAndMinPaceEncloseTheGrowthOfOurChain(t *testing.T) {
 		ours, theirs  chain.Work
 		minPace, pace uint64
 	}{
-		"a node that we hear":   {1000, 0, chain.NewWork(9000), chain.NewWork(1), 0, 0},
+		"a node that we hear":   {10_000, 0, chain.NewWork(1000), chain.NewWork(2), 0, 100},
+		"one heard just now":    {0, 0, chain.NewWork(1000), chain.NewWork(2), 0, 1002},
+		"just after a shutdown": {100 * elapsed, start, chain.NewWork(1000), chain.NewWork(2), 0, 33},
 		"a silent node":         {elapsed, 0, chain.NewWork(1000), chain.NewWork(2), 9, 10},
 		"after a long shutdown": {100 * elapsed, start - elapsed, chain.NewWork(1000), chain.NewWork(2), 0, 10},
 		"a node that is ahead":  {elapsed, 0, chain.NewWork(2), chain.NewWork(1000), 0, 1},
