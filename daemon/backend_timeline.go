@@ -110,6 +110,18 @@ func (nb nodeBackend) Past(id chain.Hash) (p rpc.Past) {
 	return p
 }
 
+// IDsInMemory implements rpc.Observer.
+func (nb nodeBackend) IDsInMemory(match func(chain.Hash) bool) (ids []chain.Hash) {
+	nb.look(func(v eventloop.View) {
+		v.Chain().EachID(func(id chain.Hash) {
+			if match(id) {
+				ids = append(ids, id)
+			}
+		})
+	})
+	return ids
+}
+
 func sighting(s node.Sight) *rpc.Sighting {
 	t := &rpc.Sighting{At: int64(s.Time), Own: s.From == node.Self}
 	if !t.Own {

@@ -21,6 +21,21 @@ func (n *Node) Entry(id chain.Hash) (Entry, bool) {
 	return e.snapshot(), true
 }
 
+// EachID visits the ids that the node has in memory, in no particular order and perhaps repeatedly: those of headers,
+// of claimed tips, of the transactions that the mempool has or recalls, and of its users' payments outside the mempool.
+func (n *Node) EachID(visit func(chain.Hash)) {
+	for id := range n.blockchain.tree.m {
+		visit(id)
+	}
+	for _, c := range n.Claims() {
+		visit(c.ID)
+	}
+	n.payments.pool.EachRecalledID(visit)
+	for _, tx := range n.payments.own {
+		visit(tx.ID())
+	}
+}
+
 // Header implements converge.Tree. The result complete says whether the node has the bodies of the block and of all
 // its ancestors.
 func (n *Node) Header(id chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {

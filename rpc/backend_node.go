@@ -110,6 +110,9 @@ type Observer interface {
 	Timeline(cursor string, txs int) (Timeline, error)
 	ReorgRecords() []ReorgRecord // returns the latest reorganisations, newest first, each with all transactions that it disconnected
 	Past(chain.Hash) Past        // returns what the node remembers about a transaction or block
+	// IDsInMemory returns the ids that match, of the headers, tips of other nodes and transactions that the node has in
+	// memory. An id may occur more than once. match must be quick, because the node waits for it.
+	IDsInMemory(match func(chain.Hash) bool) []chain.Hash
 
 	// Conditions returns the node's conditions. If the id is that of a payment in the mempool, they include its place.
 	Conditions(id chain.Hash) (*Conditions, error)

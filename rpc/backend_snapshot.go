@@ -45,6 +45,9 @@ func (b Branch) Beats(tip chain.State) bool {
 type Index interface {
 	// returns all blocks on any branch that contain a transaction; none if the transaction is unknown
 	TxBlocks(chain.Hash) ([]chain.Hash, error)
+	// IDsWithPrefix returns the ids of the stored blocks and of their transactions, on any branch, that begin with these
+	// bytes. An id may occur more than once.
+	IDsWithPrefix(prefix []byte) ([]chain.Hash, error)
 	Spenders(chain.OutPoint) ([]chain.Hash, error) // returns the transactions on any branch that spend a coin
 	// returns the coins at these outpoints, in the same order; nil for a coin that is not in the UTXO set
 	Coins([]chain.OutPoint) ([]*chain.Coin, error)

@@ -276,6 +276,18 @@ func (s *fakeSnapshot) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) 
 	return blocks, nil
 }
 
+func (s *fakeSnapshot) IDsWithPrefix(prefix []byte) (ids []chain.Hash, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for at, b := range s.bodies {
+		ids = append(ids, at, b.Block().Coinbase.ID())
+		for _, tx := range b.Txs() {
+			ids = append(ids, tx.ID())
+		}
+	}
+	return slices.DeleteFunc(ids, func(id chain.Hash) bool { return string(id[:len(prefix)]) != string(prefix) }), nil
+}
+
 func (s *fakeSnapshot) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	return s.coins.Find(want), nil
 }
@@ -799,6 +811,12 @@ func (f *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
 }
 func (f *fakeNode) ReorgRecords() []ReorgRecord { return nil }
 func (f *fakeNode) Past(id chain.Hash) Past     { return Past{Invalid: id == f.invalid} }
+
+func (f *fakeNode) IDsInMemory(match func(chain.Hash) bool) []chain.Hash {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.DeleteFunc(slices.Collect(f.pool.AllIDs()), func(id chain.Hash) bool { return !match(id) })
+}
 
 func (f *fakeNode) Conditions(chain.Hash) (*Conditions, error) { return &Conditions{}, nil }
 func (f *fakeNode) WhyInvalid(chain.Hash) string               { return "" }

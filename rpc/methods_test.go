@@ -573,6 +573,8 @@ func TestErrorCodesMatchBitcoinCore(t *testing.T) {
 		{WrongType, "not a number or string", "sendrawtransaction", []any{spent, true}},
 		{WrongType, "negative", "sendrawtransaction", []any{spent, -1}},
 		{InvalidParameter, "must be of length 64 (not 4, for 'beef')", "getblock", []any{"beef"}},
+		{InvalidParameter, "must be 4 to 63 hex digits", "findids", []any{"bee"}},
+		{InvalidParameter, "must be 4 to 63 hex digits", "findids", []any{"be…ef…"}},
 		{InvalidParameter, "must be hexadecimal", "getblock", []any{strings.Repeat("z", 64)}},
 		{NotFound, "Block not found", "getblock", []any{none}},
 		{NotFound, "Block not found", "getblockheader", []any{none}},

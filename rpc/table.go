@@ -103,7 +103,7 @@ var (
 func init() {
 	methods = slices.Concat(
 		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), balanceMethods(), depositMethods(), scanMethods()),
-		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
+		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods(), idMethods()),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods(), feeMethods()),
 		group("Network", networkMethods(), addNodeMethods(), classMethods()),

@@ -19,6 +19,24 @@ func (q queries) Spenders(o chain.OutPoint) ([]chain.Hash, error) {
 	return q.idsAfterPrefix(keysSpend(o))
 }
 
+// IDsWithPrefix returns the ids of the stored blocks and of their transactions, on any branch, that begin with the
+// given bytes. A transaction occurs once for each block that contains it.
+func (q queries) IDsWithPrefix(prefix []byte) (ids []chain.Hash, err error) {
+	collect := func(key, _ []byte) error {
+		ids = append(ids, chain.Hash(key[1:1+32]))
+		return nil
+	}
+	err = q.view(func(s snapshot) error {
+		for _, kind := range []byte{kindEntry, kindTx} {
+			if err := s.each(span{prefix: append([]byte{kind}, prefix...), keys: true}, collect); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return ids, err
+}
+
 // idsAfterPrefix returns the ids that follow the given prefix in the keys of the database, without duplicates.
 func (q queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
 	err = q.view(func(s snapshot) error {

@@ -180,6 +180,20 @@ func (p *Pool) RecallTx(id chain.Hash) (chain.CheckedTx, bool) {
 	return f.Tx, known
 }
 
+// EachRecalledID visits the ids of all transactions that RecallTx finds, in no particular order.
+func (p *Pool) EachRecalledID(visit func(chain.Hash)) {
+	for id := range p.entries {
+		visit(id)
+	}
+	for _, fates := range []*fateCache{&p.removedFates, &p.confirmedFates} {
+		for at := fates.first; at < fates.next; at++ {
+			if f := fates.slot(at); !f.isEmpty() {
+				visit(f.Tx.ID())
+			}
+		}
+	}
+}
+
 // RecallsAll reports whether RecallTx would find all of the given transactions.
 func (p *Pool) RecallsAll(ids []chain.Hash) bool {
 	for _, id := range ids {

@@ -109,7 +109,7 @@ func (f *fixture) questions() []question {
 
 // own lists the methods that Bitcoin Core does not have.
 var own = []string{
-	"dismisspeer", "generatereorg", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getbranch",
+	"dismisspeer", "findids", "generatereorg", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getbranch",
 	"getchangedaddresses", "getconvergence", "getdeposits", "getdepths", "getevidence", "getheldtransactions", "getload",
 	"getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline", "listclassmates", "resumevoting", "revertstate",
 	"savestate", "sethashrate",

@@ -3,51 +3,34 @@ package cmdutil
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"cairn/chain"
+	"cairn/converge/stall"
 	"cairn/rpc"
+	"cairn/wallet"
 )
 
 const (
 	IDDigits      = 64    // number of digits in a full id
-	fewestDigits  = 4     // minimum number of digits in an abbreviated id
+	ShownDigits   = 8     // number of digits in an id that Abbreviate has shortened
 	searchedPage  = 200   // number of blocks that are requested at a time
-	searchedDepth = 20000 // maximum number of blocks to search for an abbreviated id
+	searchedDepth = 20000 // maximum number of blocks to search for the beginning of an id
 	fewCandidates = 5     // maximum number of ids that the error for an ambiguous id lists
 )
 
-// shortID is an abbreviated id. "…12ab" matches ids that end with 12ab. "12ab" matches ids that either begin or end
-// with 12ab.
-type shortID struct {
-	first, last string
-	either      bool // whether the digits may also be at the end of the id, because the user has not written "…"
-}
-
-// readShort parses an abbreviated id. If s has another form, ok is false.
-func readShort(s string) (id shortID, ok bool) {
-	s = strings.ReplaceAll(s, "...", "…")
-	first, last, marked := strings.Cut(s, "…")
-	digits := first + last
-	ok = len(digits) >= fewestDigits && len(digits) < IDDigits && strings.Trim(digits, "0123456789abcdef") == ""
-	return shortID{first, last, !marked}, ok
-}
-
-func (s shortID) matches(id string) bool {
-	return strings.HasPrefix(id, s.first) && strings.HasSuffix(id, s.last) || s.either && strings.HasSuffix(id, s.first)
-}
-
 // ResolveID parses an argument that is the id of a transaction or block. The id may have been copied from a text. If
-// it is abbreviated, ResolveID asks the node for the full id.
+// it is abbreviated, exactly one id that the node or the wallet knows must match.
 func (env *Env) ResolveID(s string) (chain.Hash, error) {
-	word := strings.ToLower(Sanitize(s))
+	word := Sanitize(s)
 	h, err := chain.ParseHash(word)
 	if err == nil {
 		return h, nil
 	}
-	short, ok := readShort(strings.TrimPrefix(word, "0x"))
+	short, ok := rpc.ParseShortID(word)
 	if !ok {
 		return h, Usagef("%q is not an id: %w", s, err)
 	}
@@ -55,23 +38,43 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 	if err != nil {
 		return h, Unknown(err)
 	}
-	found, err := findShort(env.Context(), node, short)
+	found, err := env.findShort(node, short)
 	switch {
 	case err != nil:
 		return h, Unknown(fmt.Errorf("search for %s: %w", s, err))
 	case len(found) == 0:
-		return h, Unknown(fmt.Errorf("the node has no recent transaction or block with the id %s: give all %d digits", s, IDDigits))
+		return h, env.UnknownID(node, s, describeNoMatch(short))
 	case len(found) > 1:
 		return h, Usagef("%s is ambiguous, it may be %s: give more digits", s, someOf(found))
 	}
-	return chain.ParseHash(found[0])
+	return found[0], nil
+}
+
+func describeNoMatch(short rpc.ShortID) string {
+	text := fmt.Sprintf("the node knows no transaction or block with the id %v: check the id and the network", short)
+	return text + Unless(short.IsEnd(), fmt.Sprintf(". An id that is over %d blocks deep is found only by its last digits", searchedDepth))
+}
+
+// UnknownID returns the error for an id that a node does not know. If something may have kept it from the node, the
+// error names that cause, as `cairn wait` does. Otherwise it has the given text.
+func (env *Env) UnknownID(node *rpc.Client, id any, otherwise string) error {
+	tip, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
+	if err != nil {
+		return Unknown(errors.New(otherwise))
+	}
+	cause := tip.StallOfDelivery(true)
+	if cause == nil || cause.Code == stall.NoPeers { // a single node is often alone on purpose
+		return Unknown(errors.New(otherwise))
+	}
+	why := env.MessageOfNode(cause.Text, rpc.Clean(cause.NodeFlags))
+	return Unknown(fmt.Errorf("the node does not know %v, which may not have reached it: %s", id, why))
 }
 
 // IsID reports whether an argument has the form of a full or an abbreviated id.
 func IsID(s string) bool {
-	word := strings.ToLower(Sanitize(s))
+	word := Sanitize(s)
 	_, err := chain.ParseHash(word)
-	_, isShort := readShort(strings.TrimPrefix(word, "0x"))
+	_, isShort := rpc.ParseShortID(word)
 	return err == nil || isShort
 }
 
@@ -96,42 +99,29 @@ func JoinIDs(ids []chain.Hash) string {
 	return strings.Join(words, " ")
 }
 
-// someOf lists up to fewCandidates ids, and says how many others there are.
-func someOf(found []string) string {
-	more := ""
-	if n := len(found) - fewCandidates; n > 0 {
-		found, more = found[:fewCandidates], fmt.Sprintf(" or %d more", n)
-	}
-	return strings.Join(found, " or ") + more
+// someOf lists up to fewCandidates ids.
+func someOf(found []chain.Hash) string {
+	list := JoinIDs(found[:min(len(found), fewCandidates)])
+	return strings.ReplaceAll(list, " ", " or ") + Unless(len(found) <= fewCandidates, " or another")
 }
 
-// findShort returns the full ids that match an abbreviated one. It first searches the transactions and blocks that
-// the node received recently. If none match, it searches the best chain, beginning with the newest blocks.
-func findShort(ctx context.Context, node *rpc.Client, short shortID) ([]string, error) {
-	recent, err := Call[rpc.Timeline](ctx, node, "gettimeline")
+// findShort returns the full ids that match an abbreviated one, among those of the node and of the wallet. The node's
+// index has only the ends of ids, so for a beginning, findShort continues with the best chain, newest blocks first.
+func (env *Env) findShort(node *rpc.Client, short rpc.ShortID) ([]chain.Hash, error) {
+	ctx := env.Context()
+	found, err := Call[[]chain.Hash](ctx, node, "findids", short.String())
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := Call[[]chain.Hash](ctx, node, "getrawmempool")
-	if err != nil {
-		return nil, err
-	}
-	var found []string
 	note := func(id chain.Hash) {
-		if text := id.String(); short.matches(text) && !slices.Contains(found, text) {
-			found = append(found, text)
+		if short.Matches(id) && !slices.Contains(found, id) {
+			found = append(found, id)
 		}
 	}
-	for _, tx := range recent.Txs {
-		note(tx.ID)
+	for _, r := range env.journalRecords() {
+		note(r.ID())
 	}
-	for _, b := range recent.Blocks {
-		note(b.ID)
-	}
-	for _, id := range waiting {
-		note(id)
-	}
-	if len(found) > 0 {
+	if len(found) > 0 || short.IsEnd() {
 		return found, nil
 	}
 	height, err := Call[int](ctx, node, "getblockcount")
@@ -139,6 +129,24 @@ func findShort(ctx context.Context, node *rpc.Client, short shortID) ([]string, 
 		err = noteBlocks(ctx, node, max(lowest, height-searchedPage+1), height, note)
 	}
 	return found, err
+}
+
+// journalRecords returns the payments and rewards that the wallet's history lists even if the node has forgotten them.
+// It returns none if there is no readable wallet, because most commands that accept an id need none.
+func (env *Env) journalRecords() []wallet.Record {
+	path, err := env.Target().WalletPath()
+	if err != nil {
+		return nil
+	}
+	w, err := wallet.Open(path)
+	if err != nil {
+		return nil
+	}
+	journal, err := w.Journal()
+	if err != nil {
+		return nil
+	}
+	return journal.Newest(0)
 }
 
 // noteBlocks requests all blocks between two heights. It calls the given function with the id of each block, and of

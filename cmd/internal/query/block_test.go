@@ -90,8 +90,7 @@ func TestBlockIDTreatsShortNumberAsHeight(t *testing.T) {
 	}
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getblockhash", rpc.Errorf(rpc.InvalidParameter, "Block height out of range"))
-	f.Answer("gettimeline", rpc.Timeline{Blocks: []rpc.TimelineBlock{{ID: id}}})
-	f.Answer("getrawmempool", []chain.Hash{})
+	f.AnswerIDs(id)
 	f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: id, Height: 753}})
 	f.Answer("getstory", rpc.Story{Kind: rpc.KindBlock, ID: &id, Blocks: []rpc.StoryBlock{{}}})
 	f.AnswerDepths("1")

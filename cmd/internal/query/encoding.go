@@ -38,7 +38,7 @@ type field struct {
 func showBlockBytes(env *cmdutil.Env, node *rpc.Client, id chain.Hash) error {
 	raw, err := cmdutil.Call[rpc.Hex](env.Context(), node, "getblock", id, 0)
 	if err != nil {
-		return explainUnknownBlock(id, err)
+		return explainUnknownBlock(env, node, id, err)
 	}
 	return showBytes(env, node, raw, annotateBlock)
 }

@@ -2,6 +2,7 @@ package query
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -18,9 +19,7 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 	old, recent, waits := cmdtest.ID("old").String(), cmdtest.ID("recent").String(), cmdtest.ID("waits").String()
 	twin := cmdtest.ID("recent") // differs only in its first digits
 	twin[31] ^= 1
-	f.Answer("gettimeline",
-		rpc.Timeline{Txs: []rpc.TimelineTx{{ID: cmdtest.ID("recent")}, {ID: twin}}, Blocks: []rpc.TimelineBlock{{ID: cmdtest.ID("side block")}}})
-	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("waits")})
+	f.AnswerIDs(cmdtest.ID("recent"), twin, cmdtest.ID("side block"), cmdtest.ID("waits"))
 	f.Answer("getblockcount", 250)
 	f.Answers["getblockhash"] = func(params []json.RawMessage) any { return cmdtest.ID("block" + string(params[0])) }
 	f.Answer("getblock", map[string]any{"tx": []chain.Hash{cmdtest.ID("coinbase")}})
@@ -30,7 +29,7 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 		" " + waits[:20] + "\n" + waits[20:]: waits,
 		"…" + waits[56:]:                     waits, "..." + waits[56:]: waits, waits[56:]: waits, waits[:8]: waits,
 		waits[:4] + "…" + waits[60:]: waits,
-		recent[:12]:                  recent, "…" + old[56:]: old, old[:8]: old,
+		recent[:12]:                  recent, old[:8] + "…": old, old[:8]: old,
 		"…" + cmdtest.ID("side block").Short(): cmdtest.ID("side block").String(),
 	} {
 		cmd, err := cmdtest.Configure(t, "wait", "--data-dir", f.Dir)
@@ -48,8 +47,55 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 		}
 	}
 	f.Run(t, "wait", "…"+recent[56:]).Expect(t, cmdutil.ExitUsage, "may be "+recent+" or "+twin.String())
-	f.Run(t, "wait", "…0000").Expect(t, cmdutil.ExitUnknown, "no recent transaction or block with the id …0000")
+	f.Run(t, "wait", "…0000").Expect(t, cmdutil.ExitUnknown, "knows no transaction or block with the id …0000")
 	f.Run(t, "wait", "12").Expect(t, cmdutil.ExitUsage, `"12" is not an id`)
+}
+
+func TestRPCPassesOnlyWholeIDsToMethods(t *testing.T) {
+	block, tx, twin := cmdtest.ID("block"), cmdtest.ID("tx"), cmdtest.ID("tx")
+	twin[31] ^= 1
+	end, whole := "…"+block.Short(), `"`+block.String()+`"`
+	for line, want := range map[string]string{
+		"reconsiderblock " + end:                            "[" + whole + "]",
+		"getblock verbosity=2 blockhash=" + block.Short():   "[" + whole + ",2]",
+		"getblockstats " + end:                              "[" + whole + "]",
+		`gettxoutproof ["` + end + `",` + whole + "]":       "[[" + whole + "," + whole + "]]",
+		`gettxspendingprevout [{"txid":"` + end + `","vout":1}]`: `[[{"txid":` + whole + `,"vout":1}]]`,
+		"getblockstats 12345678":                            "[12345678]",
+		"invalidateblock " + block.Short()[1:]:              `["` + block.Short()[1:] + `"]`, // it could be a height
+		"help " + block.Short():                             `["` + block.Short() + `"]`,
+	} {
+		f, words := cmdtest.NewFakeNode(t), strings.Fields("rpc "+line)
+		f.AnswerIDs(block)
+		f.Answer(words[1], nil)
+		f.Run(t, words...).Expect(t, cmdutil.ExitOK)
+		f.ExpectCalls(t, words[1]+want, words[1])
+	}
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerIDs(tx, twin)
+	f.Run(t, "rpc", "invalidateblock", end).Expect(t, cmdutil.ExitUnknown, "knows no transaction or block")
+	f.Run(t, "rpc", "invalidateblock", "…"+tx.Short()).Expect(t, cmdutil.ExitFailure, "is ambiguous")
+	f.ExpectCalls(t, "", "invalidateblock")
+}
+
+func TestCommandsNameTheCauseOfAnUnknownID(t *testing.T) {
+	id, notFound := cmdtest.ID("tx"), rpc.Errorf(rpc.NotFound, "No such transaction or block")
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerIDs()
+	for _, method := range []string{"getrawtransaction", "getstory", "getblock"} {
+		f.Answer(method, notFound)
+	}
+	for sync, want := range map[string]string{"": "check the id|cairn tips", "catching up": "may not have reached it: .*catching up"} {
+		f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("1 1"), Conditions: &rpc.Conditions{Sync: sync}})
+		f.AnswerFor(t, "getconvergence", id, notFound)
+		for _, command := range []string{"tx", "explain", "block"} {
+			for _, typed := range []string{id.String(), "…" + id.Short()} {
+				if r := f.Run(t, command, typed); r.Code != cmdutil.ExitUnknown || !regexp.MustCompile(want).MatchString(r.Err) {
+					t.Errorf("%s %s: %+v, want %s", command, typed, r, want)
+				}
+			}
+		}
+	}
 }
 
 func TestResolvePeerAcceptsNames(t *testing.T) {

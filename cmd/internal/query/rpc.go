@@ -20,7 +20,8 @@ func RPCCommand() *cobra.Command {
 		Long: "Calls a JSON-RPC method and prints its result. The names are those of Bitcoin Core where\n" +
 			"it has the same method. Write text arguments without quotes, and all others as JSON;\n" +
 			"name=value passes an argument by name. `cairn rpc help` lists the methods, and `cairn rpc\n" +
-			"help METHOD` describes one. Put -- before arguments that begin with -.\n\n" +
+			"help METHOD` describes one. Put -- before arguments that begin with -. An id may be\n" +
+			"shortened to eight digits, as lists show it.\n\n" +
 			"Programs can subscribe to blocks, reorganisations, payments and tips with the\n" +
 			"server-sent events at /events, and resume with a Last-Event-ID. /healthz returns 200\n" +
 			"while the node accepts blocks and payments, and otherwise 503. It needs no password;\n" +
@@ -43,6 +44,10 @@ func RPCCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			params, err = rpc.ReplaceIDs(args[0], params, func(s string) (string, error) { return wholeID(env, s) })
+			if err != nil {
+				return err
+			}
 			var raw json.RawMessage
 			call := func() error { return node.CallRaw(env.Context(), args[0], &raw, params) }
 			if args[0] == "stop" {
@@ -57,6 +62,16 @@ func RPCCommand() *cobra.Command {
 		}),
 	})
 	return cmdutil.RefuseNegative(cmd, "%q looks like a flag: put -- before arguments that begin with -")
+}
+
+// wholeID returns the id that a text abbreviates, or else the text. It needs as many digits as lists show, because fewer
+// may be meant as a height, and could by chance match the block that a method then invalidates.
+func wholeID(env *cmdutil.Env, s string) (string, error) {
+	if short, ok := rpc.ParseShortID(cmdutil.Sanitize(s)); !ok || short.Digits() < cmdutil.ShownDigits {
+		return s, nil
+	}
+	id, err := env.ResolveID(s)
+	return id.String(), err
 }
 
 // explainBrokenJSON extends a node's complaint about a type if an argument only begins like a list or an object, and so

@@ -2,7 +2,6 @@ package query
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -107,7 +106,7 @@ func placeOfTx(tx *rpc.Tx) txPlace {
 func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (*txView, error) {
 	info, err := cmdutil.FetchKnowledge(env.Context(), node, id)
 	if cmdutil.IsNotFound(err) && tx == nil {
-		return nil, cmdutil.Unknown(errors.New(notKnown(id, historyCommandLine(env))))
+		return nil, env.UnknownID(node, id, notKnown(id, historyCommandLine(env)))
 	}
 	if err != nil && !cmdutil.IsNotFound(err) {
 		return nil, err
