@@ -185,11 +185,11 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	say("mine generate 3")
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
-		{back, "-3.0000023 waiting " + undone + " memo undone waiting again: its block is not on the best chain"},
-		{history, "-3.0000023 3 deep 1.7 % " + undone + " memo undone included again after a reorganisation"},
-		{history, "-2.00000232 canceled " + canceled},
+		{back, "-3 waiting " + undone + " memo undone waiting again: its block is not on the best chain"},
+		{history, "-3 3 deep 1.7 % " + undone + " memo undone included again after a reorganisation"},
+		{history, "-2 canceled " + canceled},
 		{history, "canceled: payment "},
-		{history, "-1.0000023 replaced " + bumped},
+		{history, "-1 replaced " + bumped},
 		{history, "replaced: payment " + heir},
 	} {
 		expectText(t, strings.Join(strings.Fields(c.told), " "), c.says)

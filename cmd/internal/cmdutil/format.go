@@ -2,32 +2,12 @@ package cmdutil
 
 import (
 	"fmt"
-	"regexp"
 	"time"
 
-	"cairn/chain"
 	"cairn/internal/english"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 )
-
-// Short returns the last digits of an id, for use in tables. The first digits of a block's id are always zeros.
-func Short(h chain.Hash) string { return "…" + h.Short() }
-
-// ShortIDs abbreviates all ids in a text.
-func ShortIDs(text string) string {
-	return wholeID.ReplaceAllStringFunc(text, func(id string) string { return "…" + id[len(id)-8:] })
-}
-
-var wholeID = regexp.MustCompile(`\b[0-9a-f]{64}\b`)
-
-// ShortOr is like Short, but returns otherwise if h is nil.
-func ShortOr(h *chain.Hash, otherwise string) string {
-	if h == nil {
-		return otherwise
-	}
-	return Short(*h)
-}
 
 // ShortPeer returns the last characters of a peer's id, for use in tables. The first characters are the same for all
 // peers.

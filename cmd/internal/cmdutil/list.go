@@ -2,7 +2,6 @@ package cmdutil
 
 import (
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -13,6 +12,10 @@ type List struct {
 	Table
 	notes map[int][]note // by the number of rows above them
 }
+
+// MemoLabel is the prefix of a note with a payment's memo. The payer chooses that text, so all its lines stay behind
+// the label.
+const MemoLabel = "  memo "
 
 type note struct{ prefix, text string }
 
@@ -63,7 +66,7 @@ func (l *List) cellsFor(w io.Writer) (t Table) {
 	for _, row := range l.Table {
 		row = slices.Clone(row)
 		for i, text := range row {
-			row[i] = InList(w, text)
+			row[i] = AbbreviateFor(w, text)
 		}
 		t = append(t, row)
 	}
@@ -75,18 +78,3 @@ func (l *List) printNotes(w io.Writer, rowsAbove int) {
 		Wrap(w, n.prefix, n.text)
 	}
 }
-
-// InList returns a text for a list: with abbreviated ids and addresses if w is a terminal, and otherwise unchanged.
-func InList(w io.Writer, text string) string {
-	if Width(w) == 0 {
-		return text
-	}
-	return Abbreviate(text)
-}
-
-// Abbreviate keeps only the end of each id and address in a text. That of an address is as long as in an rpc.Transfer.
-func Abbreviate(text string) string {
-	return wholeAddress.ReplaceAllString(ShortIDs(text), "…$1")
-}
-
-var wholeAddress = regexp.MustCompile(`\b[a-z]{1,10}1[0-9a-z]{54}([0-9a-z]{5})\b`)

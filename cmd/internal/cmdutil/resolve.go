@@ -45,7 +45,7 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 	case len(found) == 0:
 		return h, env.UnknownID(node, s, describeNoMatch(short))
 	case len(found) > 1:
-		return h, Usagef("%s is ambiguous, it may be %s: give more digits", s, someOf(found))
+		return h, Usagef("%s is ambiguous, it may be %s: give more digits", s, someOf(strings.Fields(JoinIDs(found))))
 	}
 	return found[0], nil
 }
@@ -99,10 +99,9 @@ func JoinIDs(ids []chain.Hash) string {
 	return strings.Join(words, " ")
 }
 
-// someOf lists up to fewCandidates ids.
-func someOf(found []chain.Hash) string {
-	list := JoinIDs(found[:min(len(found), fewCandidates)])
-	return strings.ReplaceAll(list, " ", " or ") + Unless(len(found) <= fewCandidates, " or another")
+// someOf lists up to fewCandidates ids, and says if there are others.
+func someOf(found []string) string {
+	return strings.Join(found[:min(len(found), fewCandidates)], " or ") + Unless(len(found) <= fewCandidates, " or another")
 }
 
 // findShort returns the full ids that match an abbreviated one, among those of the node and of the wallet. The node's

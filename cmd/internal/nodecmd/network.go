@@ -91,7 +91,7 @@ func describeNetwork(p *chain.Params, nodes localnode.Nodes) networkInfo {
 
 // print writes the rules in words.
 func (n networkInfo) print(out io.Writer) {
-	fmt.Fprintf(out, "network %s, genesis %s\n", n.Name, cmdutil.Short(n.Genesis))
+	fmt.Fprintf(out, "network %s, genesis %s\n", n.Name, cmdutil.AbbreviateFor(out, n.Genesis.String()))
 	var table cmdutil.Table
 	table.Row("blocks", fmt.Sprintf("%s, of up to %d bytes", n.pace(), n.BlockSize))
 	table.Row("work", fmt.Sprintf("at first %.0f hashes for a block", n.Difficulty))

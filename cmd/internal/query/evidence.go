@@ -91,7 +91,8 @@ func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
 func (v *evidenceVerdict) print(out io.Writer) {
 	fmt.Fprintln(out, "all signatures are valid")
 	for _, b := range v.Final {
-		fmt.Fprintf(out, "block %s at height %d is final, by the votes of %s\n", cmdutil.Short(b.Block), b.Height, strings.Join(b.Voters, ", "))
+		block := cmdutil.AbbreviateFor(out, b.Block.String())
+		fmt.Fprintf(out, "block %s at height %d is final, by the votes of %s\n", block, b.Height, strings.Join(b.Voters, ", "))
 	}
 	switch {
 	case len(v.Final) < 2 || v.Final[0].Block == v.Final[1].Block:
@@ -105,7 +106,8 @@ func (v *evidenceVerdict) print(out io.Writer) {
 		seat := slices.IndexFunc(v.members, func(m chain.Validator) bool { return m.Name == c.Validator })
 		fmt.Fprintf(out, "%s is convicted: it %s\n  key %v\n", c.Validator, c.Why, v.members[seat].Key)
 		for _, b := range c.Votes {
-			fmt.Fprintf(out, "  in epoch %d for link %d, with block %s at height %d\n", b.Epoch, b.Length, cmdutil.Short(b.Block), b.Height)
+			block := cmdutil.AbbreviateFor(out, b.Block.String())
+			fmt.Fprintf(out, "  in epoch %d for link %d, with block %s at height %d\n", b.Epoch, b.Length, block, b.Height)
 		}
 	}
 	if len(v.Convicted) == 0 {

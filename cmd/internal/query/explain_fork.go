@@ -52,7 +52,7 @@ func fetchUndone(env *cmdutil.Env, node *rpc.Client, r *rpc.StoryReorg) (list []
 }
 
 func (f forkView) print(out io.Writer) {
-	var details cmdutil.Table
+	var details cmdutil.List
 	switch rival := f.newestRival(); {
 	case rival != nil:
 		printKeptBranch(out, rival.Duel)
@@ -85,7 +85,7 @@ func (f forkView) print(out io.Writer) {
 		details.Row("stale", "no recent side branch")
 	}
 	fmt.Fprintln(out)
-	details.Print(out, "")
+	details.Print(out)
 }
 
 func formatMillis(at int64) string { return cmdutil.LocalTime(time.DateTime, time.UnixMilli(at)) }
@@ -147,9 +147,8 @@ func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
 	for _, p := range f.undone {
 		p.printParties(out)
 		fmt.Fprintf(out, "  %v\n", p.id)
-		for _, line := range p.verdictLines(false) {
-			cmdutil.Wrap(out, "  ", line)
-		}
+		p.printVerdict(out, "  ", false)
+		cmdutil.WrapNote(out, cmdutil.MemoLabel, p.memo())
 	}
 	if more := r.Txs - len(f.undone); more > 0 {
 		cmdutil.Wrap(out, "", fmt.Sprintf("and %d more: `cairn rpc getreorgs` lists up to %d", more, rpc.MaxFates))

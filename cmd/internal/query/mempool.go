@@ -92,7 +92,7 @@ func (p *pool) print(out io.Writer) {
 			memo = rpc.Clean(e.body.MemoText)
 		}
 		l.Row(e.ID, parties, amount, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), cmdutil.Unless(!e.Own, "yes"))
-		l.Note("  memo ", memo)
+		l.Note(cmdutil.MemoLabel, memo)
 	}
 	l.Print(out)
 }

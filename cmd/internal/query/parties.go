@@ -9,10 +9,10 @@ import (
 	"cairn/rpc"
 )
 
-// sayParties prints who pays whom how much in a transaction, and the memo.
+// sayParties prints who pays whom how much in a transaction.
 func sayParties(out io.Writer, tx *rpc.Tx) {
 	parties, amount := describeTransfer(tx)
-	cmdutil.Wrap(out, parties+"  ", strings.TrimSpace(amount+"  "+rpc.Clean(tx.MemoText)))
+	cmdutil.Wrap(out, "", strings.TrimSpace(parties+"  "+amount))
 }
 
 // describeTransfer returns texts such as "you → ben" and "5 CRN". The amount is "" if it is unknown.

@@ -105,7 +105,7 @@ func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames) {
 		if p.Tip != nil {
 			height, heard = fmt.Sprint(p.Height), cmdutil.FormatDuration(time.Duration(p.Age))+" ago"
 		}
-		tip, ping := cmdutil.ShortOr(p.Tip, "?"), fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
+		tip, ping := idOr(out, p.Tip, "?"), fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
 		program, _, _ := strings.Cut(p.Agent, "(")
 		full.Row(rpc.Clean(p.ID), way, height, tip, heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address))
 		short.Row(names.Label(p.ID), way, height, tip, heard, ping, rpc.Clean(program), rpc.Clean(shortAddress(p.Address)))

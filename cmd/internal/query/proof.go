@@ -341,7 +341,8 @@ func (v *proofVerdict) print(out io.Writer) {
 	t.Row("in block", v.Block)
 	t.Row("tip", v.Tip)
 	t.Print(out, "  ")
-	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", cmdutil.Short(v.Genesis), workWords(v.Work))
+	genesis := cmdutil.AbbreviateFor(out, v.Genesis.String())
+	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", genesis, workWords(v.Work))
 	for _, r := range v.Risk {
 		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",
 			FormatChance(r.Adversary), FormatChance(r.Probability))

@@ -74,7 +74,7 @@ func TestPeersCommandListsConnectedPeers(t *testing.T) {
 	})
 	s := f.Run(t, "peers")
 	s.Expect(t, cmdutil.ExitOK, "not connected, banned for another 59 min", "broke the rules", "the node keeps trying: /ip4/127.0.0.1/tcp/4")
-	s.Expect(t, cmdutil.ExitOK, "12D3KooWone  in   41      …"+cmdtest.ID("tip").Short()+"  3.0 s ago  1 ms",
+	s.Expect(t, cmdutil.ExitOK, "12D3KooWone  in   41      "+cmdtest.ID("tip").String()+"  3.0 s ago  1 ms",
 		`\x1b[2J`, "12D3KooWtwo  out  ?       ?")
 	s.ExpectEscaped(t)
 	if got := cmdtest.Decode[[]rpc.Peer](t, f.Run(t, "peers", "--json")); len(got) != 2 || got[0].Height != 41 {
@@ -211,7 +211,7 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 		f.AnswerDepths("3 3 3")
 		s := f.Run(t, "block", name)
 		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations",
-			"2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
+			"2027-01-15 08:00:00 UTC", "parent  "+cmdtest.ID("parent").String(),
 			"900 bytes, 2 transactions", "50 CRN", cmdtest.ID("coinbase").String(), "0.00000005")
 		s.ExpectEscaped(t)
 	}

@@ -56,14 +56,14 @@ func TestRPCPassesOnlyWholeIDsToMethods(t *testing.T) {
 	twin[31] ^= 1
 	end, whole := "…"+block.Short(), `"`+block.String()+`"`
 	for line, want := range map[string]string{
-		"reconsiderblock " + end:                            "[" + whole + "]",
-		"getblock verbosity=2 blockhash=" + block.Short():   "[" + whole + ",2]",
-		"getblockstats " + end:                              "[" + whole + "]",
-		`gettxoutproof ["` + end + `",` + whole + "]":       "[[" + whole + "," + whole + "]]",
+		"reconsiderblock " + end:                                 "[" + whole + "]",
+		"getblock verbosity=2 blockhash=" + block.Short():        "[" + whole + ",2]",
+		"getblockstats " + end:                                   "[" + whole + "]",
+		`gettxoutproof ["` + end + `",` + whole + "]":            "[[" + whole + "," + whole + "]]",
 		`gettxspendingprevout [{"txid":"` + end + `","vout":1}]`: `[[{"txid":` + whole + `,"vout":1}]]`,
-		"getblockstats 12345678":                            "[12345678]",
-		"invalidateblock " + block.Short()[1:]:              `["` + block.Short()[1:] + `"]`, // it could be a height
-		"help " + block.Short():                             `["` + block.Short() + `"]`,
+		"getblockstats 12345678":                                 "[12345678]",
+		"invalidateblock " + block.Short()[1:]:                   `["` + block.Short()[1:] + `"]`, // it could be a height
+		"help " + block.Short():                                  `["` + block.Short() + `"]`,
 	} {
 		f, words := cmdtest.NewFakeNode(t), strings.Fields("rpc "+line)
 		f.AnswerIDs(block)

@@ -53,13 +53,13 @@ func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 	t.Row("network", s.Network)
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
-	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.InList(out, s.Tip.String()), cmdutil.FormatTime(s.Time)))
+	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.AbbreviateFor(out, s.Tip.String()), cmdutil.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
 		rule := fmt.Sprintf("%d of these validators must vote: %s", f.Quorum, english.List(f.Validators))
 		if len(f.Validators) == 1 {
 			rule = OnlyValidator(f.Validators[0])
 		}
-		t.Row("final", fmt.Sprintf("height %d, block %s", f.Final.Height, cmdutil.Short(f.Final.Block)))
+		t.Row("final", cmdutil.AbbreviateFor(out, fmt.Sprintf("height %d, block %v", f.Final.Height, f.Final.Block)))
 		t.Row("votes", rule)
 	}
 	t.Row("work", workWords(s.Work)+" in total")
@@ -68,8 +68,8 @@ func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 
 func addOperatorRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 	id := rpc.Clean(s.ID)
-	if cmdutil.Width(out) > 0 && len(s.Listen) > 0 { // each address ends with the whole id
-		id = cmdutil.ShortPeer(s.ID)
+	if len(s.Listen) > 0 { // each address ends with the whole id
+		id = cmdutil.AbbreviateFor(out, id)
 	}
 	t.Row("node", fmt.Sprintf("%s, version %s, up %s", id, rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
 	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
@@ -243,11 +243,11 @@ func TipsCommand() *cobra.Command {
 func sayTips(out io.Writer, tips []rpc.Tip) {
 	now := time.Now()
 	zone := time.FixedZone(now.Zone())
-	var t cmdutil.Table
-	t.Row("HEIGHT", "STATUS", "BRANCH", "WORK", cmdutil.LocalTime("TIME", now), "BLOCK")
+	var l cmdutil.List
+	l.Row("HEIGHT", "STATUS", "BRANCH", "WORK", cmdutil.LocalTime("TIME", now), "BLOCK")
 	for _, tip := range tips {
 		at := time.Unix(int64(tip.Time), 0).In(zone)
-		t.Row(tip.Height, tip.Status, tip.Branch, workWords(tip.Work), at.Format(time.Stamp), cmdutil.InList(out, tip.Hash.String()))
+		l.Row(tip.Height, tip.Status, tip.Branch, workWords(tip.Work), at.Format(time.Stamp), tip.Hash)
 	}
-	t.Print(out, "")
+	l.Print(out)
 }

@@ -132,16 +132,14 @@ func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (
 func (v *txView) print(out io.Writer) {
 	s := subject{v.Tx, v.known}
 	s.printParties(out)
-	for _, line := range s.verdictLines(v.known != nil && v.known.State == txstate.Returned) {
-		cmdutil.Wrap(out, "", line)
-	}
+	s.printVerdict(out, "", v.known != nil && v.known.State == txstate.Returned)
 	if v.known != nil {
 		cmdutil.WrapNote(out, "", v.stallNote)
 		cmdutil.WrapNote(out, "", v.Convergence.FinalityNote)
 		fmt.Fprintln(out)
 		sayAgreement(out, v.Convergence, *v.Verdict)
 		if s.reason() == "" { // it is about the nodes, and the verdict omits it
-			cmdutil.WrapNote(out, "", cmdutil.ShortIDs(rpc.Clean(v.known.Reason)))
+			cmdutil.WrapNote(out, "", cmdutil.AbbreviateFor(out, rpc.Clean(v.known.Reason)))
 		}
 	}
 	fmt.Fprintln(out)
@@ -160,7 +158,7 @@ func (v *txView) details(out io.Writer) (t cmdutil.Table) {
 	}
 	place := "none on the best chain"
 	if tx.Block != nil && tx.Height != nil {
-		place = fmt.Sprintf("%s at height %d", cmdutil.InList(out, tx.Block.String()), *tx.Height)
+		place = fmt.Sprintf("%s at height %d", cmdutil.AbbreviateFor(out, tx.Block.String()), *tx.Height)
 		if tx.Active != nil && !*tx.Active {
 			place += ", off the best chain"
 		}
@@ -169,8 +167,8 @@ func (v *txView) details(out io.Writer) (t cmdutil.Table) {
 	if tx.Fee != nil {
 		t.Row("fee", fmt.Sprintf("%s CRN for %d bytes, %d grains per 1000 bytes", tx.Fee.Text(), tx.Size, PerKilobyte(*tx.Fee, tx.Size)))
 	}
-	if len(tx.Memo) > 0 && tx.MemoText == "" { // a text is in the first line
-		t.Row("memo", fmt.Sprintf("%x", []byte(tx.Memo)))
+	if memo := (subject{tx: tx}).memo(); memo != "" {
+		t.Row("memo", memo)
 	}
 	return t
 }
@@ -186,14 +184,14 @@ func coinTable(out io.Writer, tx *rpc.Tx) (t cmdutil.Table) {
 			t.Row("newly mined", "")
 		case in.Tx != nil && in.Index != nil && in.Value != nil:
 			coin := fmt.Sprintf("%s, output %d of %v", owner(in.Address), *in.Index, in.Tx)
-			t.Row(cmdutil.InList(out, coin), in.Value.Text())
+			t.Row(cmdutil.AbbreviateFor(out, coin), in.Value.Text())
 		}
 	}
 	t.Row("TO", "")
 	for _, o := range tx.Outputs {
 		to := o.Script.Address
 		if tx.NameOf(to) != "" {
-			to = cmdutil.InList(out, owner(to))
+			to = cmdutil.AbbreviateFor(out, owner(to))
 		}
 		t.Row(to, o.Value.Text())
 	}

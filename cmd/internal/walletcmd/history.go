@@ -50,7 +50,8 @@ func walletHistoryCommand() *cobra.Command {
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
 			"and all payments that are neither in a block nor ruled out. Successive rewards share a row,\n" +
 			"with the time and depth of the newest. Older payments that may belong to another chain are\n" +
-			"only counted. A pipe gets whole ids and addresses.",
+			"only counted. Amounts leave out the fee, which `cairn tx` shows; a payment to this wallet\n" +
+			"shows only its fee. A pipe gets whole ids and addresses.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -88,8 +89,9 @@ type historyEntry struct {
 	// on the same entry, the number of omitted payments that are neither in a block nor ruled out
 	OmittedOpen int `json:"omitted_open,omitempty"`
 
-	rewards int  // number of older rewards whose amounts the text adds to this one
-	isPart  bool // whether it ends a run of undone rewards only because older ones are left out
+	paid    rpc.Amount // what the recipients in To get
+	rewards int        // number of older rewards whose amounts the text adds to this one
+	isPart  bool       // whether it ends a run of undone rewards only because older ones are left out
 	state   txstate.State
 	verdict verdict.Verdict
 	parties []party
@@ -170,6 +172,7 @@ func describeEntry(v *walletview.View, e *walletview.Entry) *historyEntry {
 	for _, o := range e.Payment.Outputs {
 		if !v.Owns(o.To) {
 			d.Kind, d.To = kindSent, append(d.To, v.Params.FormatAddress(o.To))
+			d.paid += rpc.Amount(o.Value)
 		}
 	}
 	return d

@@ -1,7 +1,6 @@
 package walletcmd
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,9 +16,8 @@ import (
 // party is a payee of a history entry, or its payers.
 type party struct {
 	role    string // "to" or "from"
-	name    string // the address if there is no name
+	name    string // an address, a name, or a payee's name with its address in parentheses
 	details string // follows the name if the party has a line of its own
-	isNamed bool   // whether it is a payee whose address is only in details
 }
 
 func (p party) String() string { return p.role + " " + p.name }
@@ -60,9 +58,10 @@ func (e *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
 	}
 	for _, o := range tx.Outputs {
 		if to := o.Script.Address; slices.Contains(e.To, to) {
-			name := rpc.Clean(tx.NameOf(to))
-			details := cmdutil.Unless(name == "", " ("+to+")") + ", " + inCRN(o.Value)
-			list = append(list, party{role: "to", name: cmp.Or(name, to), details: details, isNamed: name != ""})
+			if name := rpc.Clean(tx.NameOf(to)); name != "" {
+				to = name + " (" + to + ")"
+			}
+			list = append(list, party{role: "to", name: to, details: ", " + inCRN(o.Value)})
 		}
 	}
 	return list

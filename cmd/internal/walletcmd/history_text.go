@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"charm.land/lipgloss/v2"
+
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge/txstate"
@@ -26,10 +28,8 @@ func sayHistory(out io.Writer, entries []*historyEntry) {
 			date = e.date()
 			l.Note("", date)
 		}
-		l.Row(time.Unix(e.Time, 0).Format(time.TimeOnly), e.what(), e.netAmount(), e.shortState(), e.risk(), e.idUnlessRun())
-		for _, text := range e.notes(out) {
-			l.Note("  ", text)
-		}
+		l.Row(time.Unix(e.Time, 0).Format(time.TimeOnly), e.what(), e.amount(), e.shortState(), e.risk(), e.idUnlessRun())
+		e.addNotes(out, &l)
 		if why == "" {
 			why = cmp.Or(e.Doubt, e.verdict.Away)
 			l.Note("  ", why)
@@ -57,13 +57,17 @@ func (e *historyEntry) what() string {
 // hasPartyInRow reports whether the entry has a single party, whose name leaves the row within 80 columns.
 func (e *historyEntry) hasPartyInRow() bool {
 	const room = 20
-	return len(e.parties) == 1 && len([]rune(cmdutil.Abbreviate(e.parties[0].String()))) <= room
+	return len(e.parties) == 1 && lipgloss.Width(cmdutil.Printable(cmdutil.Abbreviate(e.parties[0].String()))) <= room
 }
 
-// netAmount returns the amount by which the transaction changes the wallet's balance, with a sign.
-func (e *historyEntry) netAmount() string {
-	if e.Received >= e.Spent {
+// amount returns what the wallet has received or its payees have got, with a sign. For a payment to this wallet, it is
+// the fee. If other wallets have contributed coins, it is at most this wallet's loss.
+func (e *historyEntry) amount() string {
+	switch {
+	case e.Received >= e.Spent:
 		return "+" + (e.Received - e.Spent).Text()
+	case e.Kind == kindSent:
+		return "-" + min(e.paid, e.Spent-e.Received).Text()
 	}
 	return "-" + (e.Spent - e.Received).Text()
 }
@@ -88,25 +92,23 @@ func (e *historyEntry) risk() string {
 
 func (e *historyEntry) idUnlessRun() string { return cmdutil.Unless(e.rewards > 0, e.ID.String()) }
 
-// notes returns the lines below the entry's row, some of which may be empty.
-func (e *historyEntry) notes(out io.Writer) (lines []string) {
-	isPipe := cmdutil.Width(out) == 0
-	for _, p := range e.parties {
-		if !e.hasPartyInRow() || (isPipe && p.isNamed) { // a script may search for the address
-			lines = append(lines, cmdutil.InList(out, p.String()+p.details))
+// addNotes adds the lines below the entry's row.
+func (e *historyEntry) addNotes(out io.Writer, l *cmdutil.List) {
+	if !e.hasPartyInRow() {
+		for _, p := range e.parties {
+			l.Note("  ", cmdutil.AbbreviateFor(out, p.String()+p.details))
 		}
 	}
-	if e.Memo != "" {
-		lines = append(lines, "memo "+e.Memo)
-	}
+	l.Note(cmdutil.MemoLabel, e.Memo)
 	switch {
 	case e.Fate == txstate.Confirmed && e.Undone > 0:
-		lines = append(lines, "included again after a reorganisation")
+		l.Note("  ", "included again after a reorganisation")
 	case e.Fate != txstate.Confirmed && e.Fate != txstate.Waiting:
-		lines = append(lines, cmdutil.InList(out, e.state.String()))
+		l.Note("  ", cmdutil.AbbreviateFor(out, e.state.String()))
 	}
 	if e.isPart {
-		lines = append(lines, fmt.Sprintf("at least this much: the sum has only the newest %d of these rewards", e.rewards+1))
+		l.Note("  ", fmt.Sprintf("at least this much: the sum has only the newest %d of these rewards", e.rewards+1))
 	}
-	return append(lines, cmdutil.Unless(e.Dead, e.Note), e.advice)
+	l.Note("  ", cmdutil.Unless(e.Dead, e.Note))
+	l.Note("  ", e.advice)
 }

@@ -25,19 +25,20 @@ func TestSayHistoryPutsADoubtBelowItsEntry(t *testing.T) {
 	}
 }
 
-func TestSayHistoryFitsTenEntriesOnScreen(t *testing.T) {
+func TestSayHistoryKeepsItsColumnsOnScreen(t *testing.T) {
 	const crn = rpc.Amount(chain.CRN)
 	address := chain.Dev().FormatAddress(chain.Address{})
 	to := func(name string) party { return party{role: "to", name: name, details: ", 1 CRN"} }
 	entries := []*historyEntry{
 		{Kind: kindReceived, Fate: txstate.Waiting, Received: 5 * crn, parties: []party{{role: "from", name: "ann"}}, Memo: "lunch"},
 		{Kind: kindMined, Confirmations: 1, Received: 350 * crn, rewards: 6},
-		{Kind: kindSent, Confirmations: 8, Spent: crn + 224, parties: []party{to("ben")}},
-		{Kind: kindSent, Fate: txstate.Conflicted, By: &chain.Hash{}, Spent: crn + 224, parties: []party{to("ben")}},
-		{Kind: kindSent, Confirmations: 9, Spent: crn + 224, parties: []party{to(address)}},
+		{Kind: kindSent, Confirmations: 8, Spent: crn + 224, paid: crn, parties: []party{to("ben")}},
+		{Kind: kindSent, Fate: txstate.Conflicted, By: &chain.Hash{}, Spent: crn + 224, paid: crn, parties: []party{to("ben")}},
+		{Kind: kindSent, Confirmations: 9, Spent: crn + 224, paid: crn, parties: []party{to(address)}},
 		{Kind: kindMoved, Confirmations: 9, Spent: 224, Undone: 1},
-		{Kind: kindSent, Confirmations: 10, Spent: 2*crn + 264, parties: []party{to("ben"), to("peer:sam")}},
-		{Kind: kindSent, Confirmations: 11, Spent: crn + 224, parties: []party{to("a-node-with-a-long-name")}},
+		{Kind: kindSent, Confirmations: 10, Spent: 2*crn + 264, paid: 2 * crn, parties: []party{to("ben"), to("peer:sam")}},
+		{Kind: kindSent, Confirmations: 11, Spent: crn + 224, paid: crn, parties: []party{to("a-node-with-a-long-name")}},
+		{Kind: kindSent, Confirmations: 11, Spent: crn + 224, paid: crn, parties: []party{to("山田太郎さんの新しい財布です")}},
 		{Kind: kindMined, Confirmations: 12, Received: 50 * crn},
 		{Kind: kindReceived, Confirmations: 12345, Received: 10_000 * crn, parties: []party{{role: "from", name: "peer:maximilian"}}},
 	}
@@ -48,25 +49,27 @@ func TestSayHistoryFitsTenEntriesOnScreen(t *testing.T) {
 		}
 		e.state = txstate.State{Name: e.Fate, By: e.By, RivalConfirmed: true}.Dead()
 	}
-	entries[9].Time -= 24 * 3600
+	entries[10].Time -= 24 * 3600
 	want := entries[0].date() + `
 TIME      WHAT                  CRN              STATE       RISK      ID
 20:37:31  from ann                  +5           waiting               …00000000
   memo lunch
 20:37:31  mined, 7 blocks         +350           1 deep      20 %
-20:37:31  to ben                    -1.00000224  8 deep      0.0067 %  …00000000
-20:37:31  to ben                    -1.00000224  conflicted            …00000000
+20:37:31  to ben                    -1           8 deep      0.0067 %  …00000000
+20:37:31  to ben                    -1           conflicted            …00000000
   conflicted: payment …00000000, which is in a block, spends the same coin
-20:37:31  to ` + cmdutil.Abbreviate(address) + `                 -1.00000224  9 deep      0.0023 %  …00000000
+20:37:31  to ` + cmdutil.Abbreviate(address) + `                 -1           9 deep      0.0023 %  …00000000
 20:37:31  to this wallet            -0.00000224  9 deep      0.0023 %  …00000000
   included again after a reorganisation
-20:37:31  sent                      -2.00000264  10 deep     <0.001 %  …00000000
+20:37:31  sent                      -2           10 deep     <0.001 %  …00000000
   to ben, 1 CRN
   to peer:sam, 1 CRN
-20:37:31  sent                      -1.00000224  11 deep     <0.001 %  …00000000
+20:37:31  sent                      -1           11 deep     <0.001 %  …00000000
   to a-node-with-a-long-name, 1 CRN
+20:37:31  sent                      -1           11 deep     <0.001 %  …00000000
+  to 山田太郎さんの新しい財布です, 1 CRN
 20:37:31  mined, 1 block           +50           12 deep     <0.001 %  …00000000
-` + entries[9].date() + `
+` + entries[10].date() + `
 20:37:31  from peer:maximilian  +10000           12345 deep  <0.001 %  …00000000
 `
 	screen := &cmdutil.OutputBuffer{Width: 80}
@@ -81,11 +84,14 @@ TIME      WHAT                  CRN              STATE       RISK      ID
 	}
 }
 
-func TestSayHistoryGivesAPipeTheAddressOfANamedPayee(t *testing.T) {
-	ben := party{role: "to", name: "ben", details: " (dcrn1ben), 1 CRN", isNamed: true}
-	var pipe strings.Builder
-	sayHistory(&pipe, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: []party{ben}}})
-	if !strings.Contains(pipe.String(), "dcrn1ben") {
-		t.Errorf("a pipe gets\n%s", &pipe)
+func TestSayHistoryGivesOnlyAPipeTheAddressOfANamedPayee(t *testing.T) {
+	address := chain.Dev().FormatAddress(chain.Address{})
+	ben := party{role: "to", name: "ben (" + address + ")", details: ", 1 CRN"}
+	for width, want := range map[int]string{0: "to ben (" + address + ")  +0", 80: "to ben  +0"} {
+		out := &cmdutil.OutputBuffer{Width: width}
+		sayHistory(out, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: []party{ben}}})
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("width %d:\n%s", width, out)
+		}
 	}
 }

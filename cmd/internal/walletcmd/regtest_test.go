@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/regtest"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -45,6 +46,18 @@ func (w sharedWallet) fates() map[chain.Hash]string {
 		}
 	}
 	return fates
+}
+
+func TestHistoryShowsWhatThePayeeGot(t *testing.T) {
+	testenv.NewHome(t)
+	node, err := regtest.Start(regtest.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer node.Close()
+	run := func(args ...string) cmdtest.Result { return cmdtest.Run(t, append(args, "--data-dir", node.Dir())...) }
+	run("send", shopAddress, "3.25", "--yes").Expect(t, cmdutil.ExitOK)
+	run("wallet", "history").Expect(t, cmdutil.ExitOK, " -3.25 ")
 }
 
 func TestCommandsShareWalletWithRegtestSend(t *testing.T) {
