@@ -8,8 +8,14 @@ import (
 	"cairn/test/testproc"
 )
 
-// RunOnTerminal is like Run, but standard output is a terminal of 80 columns.
+// RunOnTerminal runs the program on a terminal, against the fake node.
 func (f *FakeNode) RunOnTerminal(t *testing.T, args ...string) Result {
+	t.Helper()
+	return RunOnTerminal(t, append([]string{"--data-dir", f.Dir}, args...)...)
+}
+
+// RunOnTerminal is like Run, but standard output is a terminal of 80 columns.
+func RunOnTerminal(t *testing.T, args ...string) Result {
 	t.Helper()
 	keys, own, err := testproc.OpenPTY(80)
 	if err != nil {
@@ -21,7 +27,7 @@ func (f *FakeNode) RunOnTerminal(t *testing.T, args ...string) Result {
 		text, _ := io.ReadAll(keys) // ends with an error when the program's side is closed
 		shown <- text
 	}()
-	code, errs := execute(t, t.Context(), own, append([]string{"--data-dir", f.Dir}, args...))
+	code, errs := execute(t, t.Context(), own, args)
 	if err := own.Close(); err != nil {
 		t.Fatal(err)
 	}
