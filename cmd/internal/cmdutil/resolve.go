@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge/stall"
+	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -52,7 +53,10 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 
 func describeNoMatch(short rpc.ShortID) string {
 	text := fmt.Sprintf("the node knows no transaction or block with the id %v: check the id and the network", short)
-	return text + Unless(short.IsEnd(), fmt.Sprintf(". An id that is over %d blocks deep is found only by its last digits", searchedDepth))
+	if short.IsEnd() {
+		return text
+	}
+	return text + ". An id that is over " + english.Number(fmt.Sprint(searchedDepth)) + " blocks deep is found only by its last digits"
 }
 
 // UnknownID returns the error for an id that a node does not know. If something may have kept it from the node, the

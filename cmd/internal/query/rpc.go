@@ -64,8 +64,8 @@ func RPCCommand() *cobra.Command {
 	return cmdutil.RefuseNegative(cmd, "%q looks like a flag: put -- before arguments that begin with -")
 }
 
-// wholeID returns the id that a text abbreviates, or else the text. It needs as many digits as lists show, because fewer
-// may be meant as a height, and could by chance match the block that a method then invalidates.
+// wholeID returns the id that a text abbreviates, or else the text. It needs as many digits as lists show, because
+// fewer may be meant as a height, and could by chance match the block that a method then invalidates.
 func wholeID(env *cmdutil.Env, s string) (string, error) {
 	if short, ok := rpc.ParseShortID(cmdutil.Sanitize(s)); !ok || short.Digits() < cmdutil.ShownDigits {
 		return s, nil
