@@ -99,7 +99,10 @@ func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
 		fmt.Fprintf(out, "not final yet: %s %s, at depth %s on this node\n", over, after, cmdutil.FormatDepth(w.Depth))
-		cmdutil.WrapNote(out, "  ", cmp.Or(w.Verdict.Note, w.voteNote()))
+	}
+	w.printPlace(out)
+	if w.Result == pending {
+		cmdutil.WrapNote(out, "  ", cmp.Or(w.claim.Note, w.voteNote()))
 	}
 	cmdutil.WrapNote(out, "  ", w.received)
 	cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))

@@ -2,6 +2,8 @@ package query
 
 import (
 	"context"
+	"fmt"
+	"io"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -78,7 +80,9 @@ func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (
 	for k, err := range cmdutil.FetchEachKnowledge(ctx, node, l.ids[l.agreed:end]) {
 		earlier := r.tips
 		l.waiter.ID = l.ids[l.agreed]
-		if r, err = l.waiter.resultOf(ctx, node, k, err); err != nil || r.Result != Agreed {
+		r, err = l.waiter.resultOf(ctx, node, k, err)
+		r.place = listPlace{number: l.agreed + 1, of: len(l.ids)}
+		if err != nil || r.Result != Agreed {
 			return r, false, err
 		}
 		if earlier != nil && !cmdutil.SameTips(earlier, r.tips) {
@@ -87,4 +91,25 @@ func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (
 		l.agreed++
 	}
 	return r, isSimultaneous, nil
+}
+
+// listPlace says which of several awaited ids a result is about. It is zero in a wait for one id.
+type listPlace struct{ number, of int }
+
+func (p listPlace) isInList() bool { return p.of > 0 }
+
+// prefix returns the words that precede a text about the id, or "" if there is only one id.
+func (p listPlace) prefix() string {
+	return cmdutil.Unless(!p.isInList(), fmt.Sprintf("id %d of %d: ", p.number, p.of))
+}
+
+// printPlace names the id that the result is about, if there are several.
+func (w *WaitResult) printPlace(out io.Writer) {
+	switch {
+	case !w.place.isInList():
+	case w.Result == Agreed:
+		fmt.Fprintf(out, "  all %d ids have reached the goal; the figures are those of the last\n", w.place.of)
+	default:
+		fmt.Fprintf(out, "  %s%v\n", w.place.prefix(), w.ID)
+	}
 }

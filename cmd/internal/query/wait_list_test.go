@@ -28,6 +28,7 @@ type listNode struct {
 	asked  []int // in the last round
 	hangs  bool  // whether it closes the connection instead of answering
 	mines  bool  // whether its tip moves with each answer
+	final  int   // depth from which a payment or its rival is final; 0 if the network has no validators
 }
 
 func newListNode(t *testing.T, depths ...int) *listNode {
@@ -35,6 +36,9 @@ func newListNode(t *testing.T, depths ...int) *listNode {
 	n.Answers["getstatus"] = func([]json.RawMessage) any {
 		var s rpc.Status
 		s.Reorgs.Count = n.reorgs
+		if n.final > 0 {
+			s.FinalHeight = new(uint64(1))
+		}
 		return s
 	}
 	n.Answers["getconvergence"] = func(params []json.RawMessage) any {
@@ -47,7 +51,7 @@ func newListNode(t *testing.T, depths ...int) *listNode {
 		}
 		n.asked = append(n.asked, int(id[0]))
 		info := rpc.ConvergenceInfo{ID: id, Agreement: cmdtest.Agreement(fmt.Sprint(n.depths[id[0]]))}
-		info.Basis = &rpc.Basis{}
+		info.Basis = &rpc.Basis{Final: n.final > 0 && max(n.depths[id[0]], -n.depths[id[0]]) >= n.final}
 		info.Self.Tip = &chain.Hash{byte(n.height)}
 		return info
 	}
@@ -85,6 +89,41 @@ func TestListWaiterAsksForEarlierIDsBeforeSuccess(t *testing.T) {
 	n.expectRound(t, l, "pending 1 after [2 0 1]")
 	n.depths[1] = 6
 	n.expectRound(t, l, "agreed 2 after [1 2 0 1]")
+}
+
+func TestWaitNamesTheIDThatDecidesIt(t *testing.T) {
+	second := "\n  id 2 of 3: " + chain.Hash{1}.String() + "\n"
+	for _, c := range []struct {
+		depths []int
+		flags  string
+		code   int
+		want   []string
+	}{
+		{[]int{6, -9, 6}, "", cmdutil.ExitFailure, []string{"ruled out after", second}},
+		{[]int{6, 2, 6}, "--timeout 1ms", cmdutil.ExitUnknown, []string{"timed out after", second}},
+		{[]int{8, -9, 8}, "--final", cmdutil.ExitFailure, []string{"ruled out by a final block", second}},
+		{[]int{6, 6, 8}, "", cmdutil.ExitOK, []string{"confirmed after", "all 3 ids have reached the goal"}},
+		{[]int{1, 1, 8}, "--confirmations 1", cmdutil.ExitOK, []string{"at least 1 block deep on this node, as asked"}},
+	} {
+		n := newListNode(t, c.depths...)
+		n.final = 8
+		line := fmt.Sprint("wait ", chain.Hash{0}, " ", chain.Hash{1}, " ", chain.Hash{2}, " ", c.flags)
+		n.Run(t, strings.Fields(line)...).Expect(t, c.code, c.want...)
+	}
+}
+
+func TestWaitProgressSaysWhenItTurnsToTheNextID(t *testing.T) {
+	var notes []string
+	n, p := newListNode(t, 2, 2), progressPrinter{note: func(s string) { notes = append(notes, s) }}
+	l := n.waitFor(6)
+	for range 2 {
+		r, err := l.query(t.Context())
+		p.print(&r, err)
+		n.depths[0] = 6
+	}
+	if want := []string{"id 1 of 2: 0 of 1 node reached depth 6", "id 2 of 2: 0 of 1 node reached depth 6"}; !slices.Equal(notes, want) {
+		t.Errorf("%q, want %q", notes, want)
+	}
 }
 
 func TestListWaiterAsksTwiceOnlyIfTipMoves(t *testing.T) {

@@ -58,7 +58,7 @@ func TestWaitEndsWhenAllNodesAgree(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
-	s.Expect(t, cmdutil.ExitOK, "3 blocks deep on all 3 nodes, as asked, after", "…ooWpeerA 3 (this node)", "…ooWpeerC 3",
+	s.Expect(t, cmdutil.ExitOK, "at least 3 blocks deep on all 3 nodes, as asked, after", "…ooWpeerA 3 (this node)", "…ooWpeerC 3",
 		"does not know it", "does not answer", "2 of 3 nodes reached depth 3")
 	if f.Calls["getconvergence"] < 7 {
 		t.Errorf("asked %d times", f.Calls["getconvergence"])
@@ -71,15 +71,34 @@ func TestWaitSaysConfirmedOnlyAfterUsualDepthOnAllNodes(t *testing.T) {
 	for flags, want := range map[string]string{
 		"":                  `confirmed after .*: at least 6 blocks deep on both nodes`,
 		"--confirmations 8": `confirmed after .*: at least 8 blocks deep on both nodes`,
-		"--confirmations 5": `5 blocks deep on both nodes, as asked, after .*`,
-		"--nodes 1":         `6 blocks deep on both nodes, as asked, after .*`,
+		"--confirmations 5": `at least 5 blocks deep on both nodes, as asked, after .*`,
+		"--nodes 1":         `at least 6 blocks deep on both nodes, as asked, after .*`,
 
-		"--nodes 1 --confirmations 9": `9 blocks deep on 1 of 2 nodes, as asked, after .*`,
+		"--nodes 1 --confirmations 9": `at least 9 blocks deep on 1 of 2 nodes, as asked, after .*`,
 	} {
 		s := f.Run(t, append([]string{"wait", cmdtest.ID("tx").String()}, strings.Fields(flags)...)...)
 		if !regexp.MustCompile(`^` + want + `\n`).MatchString(s.Out) {
 			t.Errorf("wait %s:\n%swant the first line %q", flags, s.Out, want)
 		}
+	}
+}
+
+func TestWaitSaysRuledOutOnlyIfTxDoes(t *testing.T) {
+	const notYet = "\n  not ruled out yet: its rival is "
+	for _, c := range []struct{ depths, flags, begins, contains string }{
+		{"-1 -1", "--confirmations 1", "excluded by at least 1 block on both nodes, after", notYet + "1 deep on this node, and must be 6"},
+		{"-2 -1", "--confirmations 0", "excluded by at least 1 block on both nodes, after", notYet + "2 deep"},
+		{"-7 3", "--nodes 1", "excluded by at least 6 blocks on 1 of 2 nodes, after", notYet + "7 deep"},
+		{"-6 -6", "--confirmations 1", "ruled out after", "\n  ruled out: its rival is at least 6 deep on all 2 nodes"},
+		{"-6 -6", "", "ruled out after", "\n  ruled out: its rival is at least 6 deep on all 2 nodes"},
+	} {
+		f := cmdtest.NewFakeNode(t)
+		f.AnswerDepths(c.depths)
+		args := append([]string{"wait", cmdtest.ID("tx").String()}, strings.Fields(c.flags)...)
+		if s := f.Run(t, args...); s.Code != cmdutil.ExitFailure || !strings.HasPrefix(s.Out, c.begins) || !strings.Contains(s.Out, c.contains) {
+			t.Errorf("%+v: exit code %d:\n%s", c, s.Code, s.Out)
+		}
+		f.Run(t, append(args, "--json")...).Expect(t, cmdutil.ExitFailure, `"result": "ruled out"`)
 	}
 }
 

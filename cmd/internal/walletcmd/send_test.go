@@ -301,7 +301,7 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 		t.Errorf("%+v", got.Waited)
 	}
 	f.AnswerDepths("0 0", "-2 -2")
-	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "ruled out")
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "excluded by at least 2 blocks")
 	f.AnswerDepths("0 0")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--nodes", "quorum", "--timeout", "1ms").
 		Expect(t, cmdutil.ExitUnknown, "sent ", fmt.Sprintf("cairn wait %v --confirmations 2 --nodes quorum --data-dir", tx.ID()))
@@ -326,7 +326,7 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	if got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json")); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "in blocks   3 CRN",
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "spendable   3 CRN",
 		"waiting     3 CRN", "total      10 CRN")
 }
 
