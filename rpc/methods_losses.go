@@ -19,6 +19,16 @@ type Losses struct {
 	Payments []chain.Hash `json:"payments"` // those of the given payments that their payees have lost
 }
 
+// Renamed returns the losses with another name for one of the losers, also in the sentence.
+func (l Losses) Renamed(old, name string) Losses {
+	if i := slices.IndexFunc(l.Losers, func(loser Loser) bool { return loser.Name == old }); i >= 0 {
+		l.Losers = slices.Clone(l.Losers)
+		l.Losers[i].Name = name
+		l.Text = describeLosses(l.Losers)
+	}
+	return l
+}
+
 // Loser is a party that had coins on an abandoned branch, and lacks them on the best chain.
 type Loser struct {
 	Name     string `json:"name"`     // as in a transfer; "someone" if the node cannot tell the payee from the change

@@ -126,7 +126,7 @@ func TestWatchShowsBalancesOfNamedNodesOnBothSides(t *testing.T) {
 	y.enter("cairn peers on --node cat")
 	a.recordCut("cat", false)
 	a.awaitRest("cat", "home", "ben")
-	a.awaitScreen(`^ ben lost a payment of 120 CRN; you lost 100 CRN in rewards\.`)
+	a.awaitScreen(`^ ben lost a payment of 120 CRN; home lost 100 CRN in rewards\.`)
 	a.audit("home")
 	a.expectToFind(forgeriesOfCalm)
 

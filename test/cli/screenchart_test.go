@@ -14,6 +14,7 @@ import (
 var (
 	chartedPattern     = regexp.MustCompile(`of (\S+ → \S+), ([\d,.]+) CRN`)
 	sharedLevelPattern = regexp.MustCompile(`\d–\d ┤`)
+	zeroLevelPattern   = regexp.MustCompile(`(?m)^ +0 ┤`)
 	levelPattern       = regexp.MustCompile(`^ *(?:(×)|(\d+)(?:–(\d+)|(\+))?) ┤`)
 	lineEndPattern     = regexp.MustCompile(`┤.*[─╭╰┬┴├┼] (\w.*)`)
 )
@@ -31,6 +32,9 @@ func (c *screenCheck) checkChart() {
 		c.fault("wrong chart: nothing fits %s", heading)
 	} else if !slices.ContainsFunc(subjects, func(tx *ledgerTx) bool { return len(c.nodesWithoutLine(tx, rows)) == 0 }) {
 		c.fault("missing line: none ends at the depth on %v", c.nodesWithoutLine(subjects[0], rows))
+	}
+	if !zeroLevelPattern.MatchString(lines) {
+		c.fault("coarse chart: depth 0 has no row of its own")
 	}
 	isCalm := c.told == nil && c.isWhole() && c.hasOneTip()
 	isDemonstration := c.labDir != "" && len(c.sides()) == 2 && len(c.running()) == len(c.names)

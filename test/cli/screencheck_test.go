@@ -67,7 +67,7 @@ type forgery struct {
 	pattern, replacement, fault string
 }
 
-// Forgeries of a split in which the user has paid ben and cat with one coin, and of a calm network on which a payment
+// Forgeries of a split in which home has paid ben and cat with one coin, and of a calm network on which a payment
 // is confirmed. Each says too much or too little, or adds a number that nothing compares.
 var (
 	forgeriesOfSplit = []forgery{
@@ -78,12 +78,13 @@ var (
 		{largeScreen, `block \d+ +since then, on`, "seen by", "missing sums"},
 		{largeScreen, `= +[\d,.]+`, "", "missing terms"},
 		{largeScreen, `on both sides\.`, "on both sides, for 7 blocks.", "unchecked number"},
-		{smallScreen, `(?m)^.you → cat .*\n`, "", "missing rival"},
+		{smallScreen, `(?m)^.home → cat .*\n`, "", "missing rival"},
+		{smallScreen, `(?m)^.home → ben .*\n`, "", "uncounted payments"},
 		{smallScreen, `cairn watch`, "cairn watch, round 3,", "unchecked number"},
 		{largeScreen, `(?m)not yet$`, "✓ confirmed", "false verdict"},
 		{smallScreen, `(?m)not yet$`, "× ruled out", "false verdict"},
 		{largeScreen, `(?m)not yet$`, "soon", "unreadable verdict"},
-		{largeScreen, riskLinePattern.String(), " Risk 20 % that an attacker undoes you → cat.", "risk without a block"},
+		{largeScreen, riskLinePattern.String(), " Risk 20 % that an attacker undoes home → cat.", "risk without a block"},
 		{smallScreen, riskLinePattern.String(), "", "missing risk"},
 		{largeScreen, `≠`, "┊", "wrong mark"},
 		{largeScreen, `■■···· 2`, "■■■■■■ 2", "false bar"},
@@ -202,14 +203,6 @@ func (c *screenCheck) nodesOf(label, surrounding string) []string {
 
 func without(names, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
-}
-
-// party returns what the screen must call a payer, payee or loser.
-func (c *screenCheck) party(name string) string {
-	if name == c.you {
-		return "you"
-	}
-	return name
 }
 
 func (c *screenCheck) viewpoint() *ledgerNode { return c.states[c.viewpointName()] }

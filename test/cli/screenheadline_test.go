@@ -5,9 +5,11 @@ package cli_test
 // This file checks what the headline says about the present: an agreement, a cut or a fork.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -49,6 +51,7 @@ var (
 	tiePattern       = regexp.MustCompile(`Two blocks stand at height ([\d,]+)`)
 	followPattern    = regexp.MustCompile(`(\w+) follows? a branch of (\d+) blocks?`)
 	lastDepthPattern = regexp.MustCompile(`(\w+) is away, so the risk is that of its last depth, (\d+)`)
+	countPattern     = regexp.MustCompile(`(\d+) of (\d+) nodes(?: reached depth (\d+))?`)
 	undoPattern      = regexp.MustCompile(`(undoes|may undo up to) (\d+) blocks of this node`)
 )
 
@@ -66,12 +69,24 @@ func (c *screenCheck) checkSentences() {
 		c.checkCostOfStart(integerOf(said[2]), said[1] == "undoes")
 	}
 	if said := lastDepthPattern.FindStringSubmatch(text); said != nil {
-		c.checkLastDepth(c.states[strings.ToLower(said[1])], integerOf(said[2]))
+		c.checkLastDepth(c.states[said[1]], integerOf(said[2]))
+	}
+	if said := countPattern.FindStringSubmatch(text); said != nil {
+		c.checkCount(integerOf(said[1]), integerOf(said[2]), integerOf(cmp.Or(said[3], strconv.Itoa(usualDepth))))
 	}
 	for _, said := range followPattern.FindAllStringSubmatch(text, -1) {
 		if n := c.states[said[1]]; n == nil || n.tip.height-root.height != integerOf(said[2]) {
 			c.fault("wrong headline: %s", said[0])
 		}
+	}
+}
+
+// checkCount checks on how many nodes the charted payment is said to have a depth. Only a wait knows which nodes count.
+func (c *screenCheck) checkCount(have, all, depth int) {
+	heading, _ := c.panel("DEPTH")
+	fits := func(tx *ledgerTx) bool { return c.askWait(tx).Have == have && len(c.askWait(tx).Depths) == all }
+	if depth != usualDepth || !slices.ContainsFunc(c.paymentsCalled(chartedPattern.FindStringSubmatch(heading)), fits) {
+		c.fault("wrong note: a wait does not find depth %d on %d of %d nodes", depth, have, all)
 	}
 }
 
@@ -136,7 +151,7 @@ func (c *screenCheck) checkSplit() {
 func (c *screenCheck) cutSentences(sides [][]string) (texts []string) {
 	for _, tx := range c.spentOnBothSides() {
 		payer, _, _ := c.transfer(tx)
-		texts = append(texts, c.possessive(payer)+" coin is spent on both sides")
+		texts = append(texts, payer+"’s coin is spent on both sides")
 	}
 	root := c.rootOf(slices.Concat(sides...))
 	a, b := c.highestTip(sides[0]).height-root.height, c.highestTip(sides[1]).height-root.height
@@ -157,11 +172,4 @@ func countBlocks(n int) string {
 		return "1 block"
 	}
 	return fmt.Sprintf("%d blocks", n)
-}
-
-func (c *screenCheck) possessive(name string) string {
-	if name == c.you {
-		return "your"
-	}
-	return name + "’s"
 }

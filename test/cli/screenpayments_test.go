@@ -18,6 +18,7 @@ var (
 	paymentPattern = regexp.MustCompile(`^ (\S+ → \S+) +([\d,.]+) CRN `)
 	depthPattern   = regexp.MustCompile(`[■·]+ \(?\d+\)?|× excluded|\(excluded\)|not seen|\? unknown`)
 	lastPattern    = regexp.MustCompile(`VERDICT|→ (\d+) more`)
+	partPattern    = regexp.MustCompile(`^ PAYMENTS (\d+) of (\d+)`)
 	summaryPattern = regexp.MustCompile(`^ In all: (\d+) waiting, (\d+) on their way, (\d+) confirmed`)
 )
 
@@ -32,18 +33,21 @@ func (c *screenCheck) checkPayments() {
 		c.fault("missing risk: no line is about the selected payment")
 	}
 	var shown []*ledgerTx
+	paymentRows := 0
 	for _, row := range rows {
 		if summary := summaryPattern.FindStringSubmatch(row); summary != nil {
 			c.checkSummary(integerOf(summary[1]), integerOf(summary[2]), integerOf(summary[3]))
 			continue
 		}
+		paymentRows++
 		shown = append(shown, c.paymentsOfRow(heading, row)...)
 	}
 	c.checkDoubleSpend(shown)
+	due := slices.DeleteFunc(slices.Clone(c.payments), func(tx *ledgerTx) bool { return c.isDiscarded(tx) || c.missed[tx] })
+	c.checkPaymentCount(heading, paymentRows, len(due))
 	if c.size == smallScreen {
 		return
 	}
-	due := slices.DeleteFunc(slices.Clone(c.payments), func(tx *ledgerTx) bool { return c.isDiscarded(tx) || c.missed[tx] })
 	if len(rows) < len(due) || len(rows) > len(c.payments) {
 		c.fault("wrong payments: %d rows for %d payments", len(rows), len(due))
 	}
@@ -51,6 +55,20 @@ func (c *screenCheck) checkPayments() {
 		if !slices.Contains(shown, tx) {
 			c.fault("missing row: %s", c.describe(tx))
 		}
+	}
+}
+
+// checkPaymentCount checks that the heading counts the payments exactly if some of those that are due have no row.
+func (c *screenCheck) checkPaymentCount(heading string, rows, due int) {
+	said := partPattern.FindStringSubmatch(heading)
+	if said == nil {
+		if rows < due {
+			c.fault("uncounted payments: %d rows for %d payments", rows, due)
+		}
+		return
+	}
+	if listed := integerOf(said[2]); integerOf(said[1]) != rows || listed < max(due, rows+1) || listed > len(c.payments) {
+		c.fault("wrong count of payments: %s, but there are %d rows for %d payments", said[0], rows, due)
 	}
 }
 
@@ -88,7 +106,7 @@ func (c *screenCheck) paymentsCalled(match []string) []*ledgerTx {
 
 func (c *screenCheck) route(tx *ledgerTx) string {
 	payer, payee, _ := c.transfer(tx)
-	return c.party(payer) + " → " + c.party(payee)
+	return payer + " → " + payee
 }
 
 // sharesCoin reports whether another payment with the given route spends one of a payment's coins.

@@ -6,6 +6,7 @@ package cli_test
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"strings"
 	"time"
@@ -116,12 +117,9 @@ func (c *screenCheck) falseScore(r *ledgerReorg) (faults []string) {
 
 // falseLosses returns the differences between the losses in the headline and those in a reorganisation.
 func (c *screenCheck) falseLosses(r *ledgerReorg) (faults []string) {
-	unnamed := map[string]loss{}
-	for name, l := range c.losses(r) {
-		unnamed[c.party(name)] = l
-	}
+	unnamed := maps.Clone(c.losses(r))
 	for _, clause := range loserPattern.FindAllStringSubmatch(c.headline(), -1) {
-		name := strings.ToLower(clause[1])
+		name := clause[1]
 		want := unnamed[name]
 		delete(unnamed, name)
 		if name == fmt.Sprintf("%d others", len(unnamed)) {
@@ -152,7 +150,7 @@ func (c *screenCheck) calledUndone(r *ledgerReorg) (payments []*ledgerTx) {
 	said := undonePattern.FindString(c.headline())
 	for tx := range c.lostPayments(r) {
 		payer, payee, _ := c.transfer(tx)
-		if strings.EqualFold(said, c.possessive(payer)+" payment to "+c.party(payee)+" is undone") {
+		if said == payer+"’s payment to "+payee+" is undone" {
 			payments = append(payments, tx)
 		}
 	}

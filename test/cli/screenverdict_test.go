@@ -109,6 +109,8 @@ func (c *screenCheck) outcomeOn(names []string, tx *ledgerTx) outcome {
 // A waitAnswer is the JSON output of `cairn wait`.
 type waitAnswer struct {
 	Result, Trouble string
+	Have            int
+	Depths          []struct{}
 	Verdict         struct {
 		RiskDepth int `json:"risk_depth"`
 	}

@@ -135,38 +135,45 @@ func (o *observer) blockChart(s *scene) chart {
 }
 
 // depthScale assigns depths to levels, which are the rows of the chart from the bottom. Level 0 is for excluded, and 1
-// for unconfirmed. The steps are equal, and the top one stands for all greater depths.
+// for depth 0 alone, so that even a payment's first block shows. The top step stands for all greater depths.
 type depthScale struct {
-	depths, levels int64 // a step of so many depths is so many levels high
-	top            int64
+	steps  []int64 // the least depth of each, from 0 on
+	levels int     // height of a step
 }
 
 // roomyTop is the lowest top of a scale whose steps are several levels high.
 const roomyTop = verdict.UsualDepth + 2
 
+// newDepthScale gives each depth a step. If that does not reach the usual depth, those between 0 and it share steps.
 func newDepthScale(levels int) depthScale {
-	above := int64(levels - 2) // levels above depth 0
-	if above < verdict.UsualDepth {
-		return depthScale{depths: 2, levels: 1, top: 2 * above}
+	above := levels - 2 // levels above depth 0
+	s := depthScale{steps: []int64{0}, levels: max(1, above/roomyTop)}
+	count := int64(above / s.levels)
+	top := max(count, verdict.UsualDepth)
+	for i := range count {
+		s.steps = append(s.steps, 1+i*(top-1)/(count-1))
 	}
-	high := max(1, above/roomyTop)
-	return depthScale{depths: 1, levels: high, top: above / high}
+	return s
 }
+
+func (s depthScale) top() int64 { return s.steps[len(s.steps)-1] }
 
 func (s depthScale) level(depth int64) int {
 	if depth < 0 {
 		return 0
 	}
-	return int(1 + min(depth, s.top)/s.depths*s.levels)
+	next, _ := slices.BinarySearch(s.steps, min(depth, s.top())+1)
+	return 1 + (next-1)*s.levels
 }
 
 // labels returns the depths on each level that has any.
 func (s depthScale) labels() map[int]string {
-	labels := map[int]string{0: excludedGlyph, s.level(s.top): fmt.Sprintf("%d+", s.top)}
-	for least := int64(0); least < s.top; least += s.depths {
+	labels := map[int]string{0: excludedGlyph, s.level(s.top()): fmt.Sprintf("%d+", s.top())}
+	for i, next := range s.steps[1:] {
+		least := s.steps[i]
 		labels[s.level(least)] = strconv.FormatInt(least, 10)
-		if s.depths > 1 {
-			labels[s.level(least)] += fmt.Sprintf("–%d", least+s.depths-1)
+		if next > least+1 {
+			labels[s.level(least)] += fmt.Sprintf("–%d", next-1)
 		}
 	}
 	return labels
@@ -174,14 +181,14 @@ func (s depthScale) labels() map[int]string {
 
 // Heights of the chart, with its heading and the time axis.
 const (
-	leastChart = 7  // two depths share a level
+	leastChart = 7  // the depths from 1 to 5 share two levels
 	fineChart  = 10 // each depth up to the usual one has its own level
 )
 
 // chartLines draws the chart. Nodes that agree share a line, so the lines part at a cut, and join after the heal.
 func (s *screen) chartLines(width, height int) []string {
 	c, scale := &s.now.Chart, newDepthScale(height-2)
-	levels := scale.level(scale.top) + 1
+	levels := scale.level(scale.top()) + 1
 	labels, margin, legend := scale.labels(), 4, min(22, width/5)
 	for _, label := range labels {
 		margin = max(margin, 1+columns(label))
@@ -285,9 +292,9 @@ func (p *chartPen) colour(x int) {
 func (c *chart) axisLine(end, places, width int) string {
 	line := []rune(left("", width))
 	write := func(x int, text string) {
-		x = min(x, width-len(text))
+		x = min(x, width-columns(text))
 		taken := func(r rune) bool { return r != ' ' }
-		if x >= 0 && !slices.ContainsFunc(line[max(0, x-1):min(width, x+len(text)+1)], taken) {
+		if x >= 0 && !slices.ContainsFunc(line[max(0, x-1):min(width, x+columns(text)+1)], taken) {
 			copy(line[x:], []rune(text))
 		}
 	}

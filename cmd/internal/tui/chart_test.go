@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"fmt"
+	"math"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,20 +11,30 @@ import (
 	"cairn/converge/verdict"
 )
 
-func TestDepthScaleHasEqualStepsAndOneTopRow(t *testing.T) {
+func TestDepthScaleLabelsEachDepthAndKeepsDecisiveOnesApart(t *testing.T) {
 	for levels := leastChart - 2; levels < 50; levels++ {
 		s := newDepthScale(levels)
-		labels, height := s.labels(), s.level(s.depths)-s.level(0)
-		for d := s.depths; d <= s.top; d += s.depths {
-			if s.level(d)-s.level(d-s.depths) != height || labels[s.level(d)] == "" {
-				t.Fatalf("%d levels: the step to depth %d differs: %v", levels, d, labels)
+		labels := s.labels()
+		for d := range int64(60) {
+			var least, most int64
+			label := labels[s.level(d)]
+			if read, _ := fmt.Sscanf(label, "%d–%d", &least, &most); read == 1 && !strings.HasSuffix(label, "+") {
+				most = least
+			} else if read == 1 {
+				most = d
+			}
+			if label == "" || d < least || d > most || s.level(d) >= levels || s.level(d) < s.level(d-1) {
+				t.Fatalf("%d levels: depth %d is on level %d: %v", levels, d, s.level(d), labels)
 			}
 		}
-		if top := s.level(s.top); top >= levels || s.level(1<<40) != top || !strings.HasSuffix(labels[top], "+") {
-			t.Errorf("%d levels: the top is on level %d: %v", levels, top, labels)
+		for d := range int64(verdict.UsualDepth + 1) {
+			isDecisive := d <= 1 || d == verdict.UsualDepth
+			if (isDecisive || levels >= fineChart-2) && s.level(d) == s.level(d-1) {
+				t.Errorf("%d levels: depth %d shares the level below: %v", levels, d, labels)
+			}
 		}
-		if s.level(verdict.UsualDepth) == s.level(verdict.UsualDepth-1) || levels >= fineChart-2 && s.depths != 1 {
-			t.Errorf("%d levels: depths share a level: %v", levels, labels)
+		if top := s.level(math.MaxInt64); !strings.HasSuffix(labels[top], "+") {
+			t.Errorf("%d levels: the top is on level %d: %v", levels, top, labels)
 		}
 	}
 }

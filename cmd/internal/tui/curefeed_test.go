@@ -38,11 +38,11 @@ func TestScreenOfOneNodeFollowsCureOfItsLab(t *testing.T) {
 			return strings.Contains(text, want) && !strings.Contains(text, absent)
 		})
 	}
-	shows("In the lab, node2 is behind a cut: run `cairn lab heal`.", "dismiss")
+	shows("in the lab, node2 is behind a cut: run `cairn lab heal`.", "dismiss")
 	l.Change("heal", lab.State{Paused: []string{"node2"}})
-	shows("In the lab, node2 is paused: run `cairn lab resume node2`.", "dismiss")
+	shows("in the lab, node2 is paused: run `cairn lab resume node2`.", "dismiss")
 	l.Change("lose 90%", lab.State{})
-	shows("`cairn peers dismiss node2", "In the lab")
+	shows("`cairn peers dismiss node2", "in the lab")
 }
 
 func TestWatchInPipeAsksLabOnceForEachCause(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/rpc"
 	"cairn/test/testfile"
 )
 
@@ -44,6 +45,9 @@ func (c *headlineCase) play(t *testing.T, eachSecond func(*world)) *world {
 		w.grow(b)
 	}
 	for i, p := range c.Payments {
+		if p.From == rpc.OwnLabel { // otherwise the screen, unlike the page, calls the payer by the node's name
+			w.nodes[0].nameless = true
+		}
 		w.pay(fmt.Sprint("payment ", i), p.From, p.To, p.Coin, 5).blocks = []chain.Hash{cmdtest.ID(p.Block)}
 	}
 	for second := range len(slices.MaxFunc(tips, func(a, b []string) int { return len(a) - len(b) })) {

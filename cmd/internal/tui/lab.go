@@ -192,7 +192,10 @@ func labNode(n *labview.Node) sceneNode {
 		s.Note = n.Notes(n.Problem())
 		return s
 	}
-	notes := []string{cmdutil.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found), cmdutil.Plural(n.Peers, "peer", "peers")}
+	notes := []string{cmdutil.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found)}
+	if n.Away == "" { // behind a cut, connections stay open until they time out
+		notes = append(notes, cmdutil.Plural(n.Peers, "peer", "peers"))
+	}
 	if n.FinalHeight != nil {
 		notes = slices.Insert(notes, 0, fmt.Sprintf("final %d", *n.FinalHeight))
 	}

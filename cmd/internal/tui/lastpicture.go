@@ -59,12 +59,14 @@ func (s *screen) resultLines() (lines []string) {
 	if note := s.until.earlyNote(); note != "" {
 		lines = append([]string{""}, s.wrap(" ", capitalise(note)+".")...)
 	}
-	if s.until.ruledOut {
+	c := s.until.worst
+	if c.isRuledOut() { // the command's error follows
 		return lines
 	}
-	deep := "at least " + blocks(uint64(s.until.depth)) + " deep" + cmdutil.Unless(!s.until.alone, ", on this node only")
-	if s.until.isShallow() {
-		return append(lines, "", " "+capitalise(deep)+", as asked.")
+	reached := c.Reached() + cmdutil.Unless(!c.Alone, " only")
+	result := "Confirmed: " + reached + "."
+	if !c.IsProven() {
+		result = capitalise(reached) + ", as asked."
 	}
-	return append(lines, "", " Confirmed: "+deep+".")
+	return slices.Concat(lines, []string{""}, s.wrap(" ", result), s.wrap(" ", withFullStop(c.Away)))
 }

@@ -2,6 +2,8 @@ package tui
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -109,5 +111,32 @@ func TestTreeMarksNoUndecidedBranchAsWon(t *testing.T) {
 	w.poll()
 	if s := w.screen(80, 24); s.now.Reorg == nil || strings.Contains(s.text(), "   won") {
 		t.Error(s.text())
+	}
+}
+
+func TestLayoutCountsPaymentsWithoutRow(t *testing.T) {
+	w := pair(t)
+	counted, rows := regexp.MustCompile(`(?m)^ PAYMENTS(?: (\d+) of (\d+\+?))?  `), regexp.MustCompile(`(?m)^.a → b .* CRN `)
+	for i := range maxShown + 1 {
+		w.pay(fmt.Sprint(i), "a", "b", fmt.Sprint(i), 1, 0)
+		if i%6 != 0 {
+			continue
+		}
+		w.mineWaiting(0, 1)
+		w.mine(6, "", 0, 1)
+		w.poll()
+		for _, height := range []int{15, 24, 45, 90} {
+			text := w.screen(80, height).text()
+			want := []string{fmt.Sprint(len(rows.FindAllString(text, -1))), fmt.Sprint(min(i+1, maxShown))}
+			switch {
+			case want[0] == want[1]:
+				want = []string{"", ""}
+			case i == maxShown:
+				want[1] += "+"
+			}
+			if got := counted.FindStringSubmatch(text); got == nil || !slices.Equal(got[1:], want) {
+				t.Errorf("the heading has %q, want %q:\n%s", got, want, text)
+			}
+		}
 	}
 }

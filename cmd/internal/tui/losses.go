@@ -30,7 +30,7 @@ func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
 		a = lossAnswer{payments: r.Excluded, rivals: rivals, at: s.At}
 		// Ignore the error: the node may lack the blocks, and the screen is useful without the sentence.
 		if l, err := call[rpc.Losses](ctx, node, "getlosses", r.From.ID, r.Excluded); err == nil && l.Text != "" {
-			a.losses = &l
+			a.losses = new(l.Renamed(rpc.OwnLabel, withOwnName(rpc.OwnLabel, s.ownName)))
 		}
 		o.losses[r.From.ID] = a
 	}

@@ -1,13 +1,16 @@
 package tui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 
@@ -58,4 +61,66 @@ func TestPeersAreSortedByNameInNaturalOrder(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
+}
+
+func TestScreenCallsItsNodeByOneName(t *testing.T) {
+	w := ownSplit(t)
+	w.nodes[0].Answer("getlosses", rpc.Losses{
+		Text: "You lost 100 CRN in rewards.", Losers: []rpc.Loser{{Name: rpc.OwnLabel, Rewards: rpc.Amount(100 * chain.CRN)}},
+		Payments: []chain.Hash{cmdtest.ID("near")},
+	})
+	w.poll()
+	w.part(0, 0, 0)
+	w.mine(1, "", 1, 0, 2)
+	w.poll()
+	s := w.screen(130, 45)
+	expectTexts(t, s.text(), "home’s payment to cat is undone", "home lost 100 CRN in rewards.", "home and cat gave up", "home → cat")
+	for _, s.page = range []int{mainPage, txPage, balancePage} {
+		if other := regexp.MustCompile(`\b([Yy]our?|Home)\b`).FindString(s.text()); other != "" {
+			t.Errorf("home is called %q:\n%s", other, s.text())
+		}
+	}
+}
+
+func TestScreenKeepsSpellingOfNameThatBeginsNote(t *testing.T) {
+	w := newWorld(t, false, "ann", "alice")
+	w.follow("g", 0, 1)
+	w.pay("tx", "ann", "alice", "coin", 5, 0)
+	w.mine(2, "tx", 0, 1)
+	w.follow("-", 1)
+	w.mine(1, "", 0)
+	w.poll()
+	w.screen(80, 24).expect(t, "\n alice is away, so")
+	w.nodes[0].stall = &rpc.Stall{Code: stall.PeerAway, Text: "alice is not connected"}
+	w.poll()
+	w.screen(80, 24).expect(t, "\n alice is not connected.")
+}
+
+// Each of these characters fills two columns.
+func TestScreenAlignsColumnsBesideWideNames(t *testing.T) {
+	const name = "日本語のとても長い名前です"
+	w := newWorld(t, false, "ann", name)
+	w.follow("g", 0, 1)
+	w.pay("first", "ann", "ben", "first coin", 5, 0)
+	w.pay("second", "ann", name, "second coin", 5, 0)
+	w.mineWaiting(0, 1)
+	w.poll()
+	s := w.screen(100, 45)
+	checkFits(t, s)
+	expectColumn := func(pattern string, rows int) {
+		t.Helper()
+		var starts []int
+		for _, before := range regexp.MustCompile(`(?m)^(.*?) `+pattern).FindAllStringSubmatch(s.text(), -1) {
+			starts = append(starts, columns(before[1]))
+		}
+		if len(starts) != rows || slices.Min(starts) != slices.Max(starts) {
+			t.Errorf("%s is in the columns %v:\n%s", pattern, starts, s.text())
+		}
+	}
+	expectColumn(`■·+ 1`, 2)
+	expectColumn(`( 9|10),\d+ CRN`, 2)
+	expectColumn(`same\b`, 2)
+	press(s, "enter")
+	expectColumn(`(DEPTH|■·+ 1)`, 3)
+	s.expect(t, "\n "+name+" ")
 }

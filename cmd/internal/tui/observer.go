@@ -104,7 +104,7 @@ func (o *observer) addPayments(ctx context.Context, s *scene, c choice, read txR
 	}
 	o.payments.linkRivals()
 	for _, p := range shown {
-		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Earlier: p.earlier, Cells: make([]cell, len(s.Nodes))}
+		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Earlier: p.earlier, Cells: make([]cell, len(s.Nodes)), ownName: s.ownName}
 		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
 			o.payments.drop(p)
 			continue

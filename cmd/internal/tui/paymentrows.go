@@ -61,14 +61,17 @@ func (s *screen) countPayments(least rowPriority) int {
 // keepPayments shortens the table of payments to its heading and so many rows, which keep their order. Among equals,
 // it prefers the neighbours of the selected payment, so that the table scrolls with the cursor.
 func (s *screen) keepPayments(lines []string, rows int) []string {
-	priorities := s.rowPriorities()
+	if rows == len(s.now.Txs) {
+		return lines
+	}
+	priorities, t := s.rowPriorities(), s.layOutTable(s.width)
 	distance := func(i int) int { return max(i-s.cursor, s.cursor-i) }
 	order := make([]int, len(priorities))
 	for i := range order {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(priorities[a], priorities[b]), distance(a)-distance(b)) })
-	kept := []string{lines[0]}
+	kept := []string{t.heading(s.now, rows)}
 	for _, i := range slices.Sorted(slices.Values(order[:rows])) {
 		kept = append(kept, lines[1+i])
 	}

@@ -84,8 +84,8 @@ type watched struct {
 	// like PeerTransfer, also with the names of classmates who spend or get their change; absent if it has none
 	TracedTransfer *rpc.Transfer `json:"traced_transfer,omitempty"`
 
-	outcome string // that of Verdict, for people
-	title   string // set only in its first report
+	claim query.Claim // Verdict, for people
+	title string      // set only in its first report
 }
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
@@ -174,7 +174,7 @@ func (r *reporter) addTxs(c *change, s *scene) {
 		v := k.Judge(r.until.goal())
 		w := watched{
 			ID: tx.ID, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
-			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v), outcome: r.until.nameOf(v.Outcome),
+			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v), claim: query.ClaimOf(k.Facts, r.until.goal()),
 		}
 		if len(s.Nodes) > len(c.Nodes) {
 			w.Distant = distantRows(&k.Agreement)
@@ -250,11 +250,12 @@ func (w *watched) print(out io.Writer, indent, id string, names cmdutil.PeerName
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
 			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
 	}
+	outcome := w.claim.Name()
 	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
-	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, id, w.outcome, strings.Join(depths, ", "), risk)
-	already := cmdutil.Unless(!w.Already, "already "+w.outcome+" at the start")
-	alone := cmdutil.Unless(!w.Verdict.Alone, w.outcome+" on this node only")
-	for _, more := range []string{w.title, cmdutil.ShortIDs(w.Reason), w.Verdict.Remark(), alone, already} {
+	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, id, outcome, strings.Join(depths, ", "), risk)
+	already := cmdutil.Unless(!w.Already, "already "+outcome+" at the start")
+	alone := cmdutil.Unless(!w.Verdict.Alone, outcome+" on this node only")
+	for _, more := range []string{w.title, cmdutil.ShortIDs(w.Reason), w.claim.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }

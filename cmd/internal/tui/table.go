@@ -93,15 +93,18 @@ func (s *screen) layOutTable(width int) table {
 }
 
 func (s *screen) fitColumns(width, cell, verdict int) table {
-	t := table{route: len("PAYMENTS")}
+	var t table
 	for i := range s.now.Txs {
 		t.route, t.amount = max(t.route, columns(s.now.Txs[i].route())), max(t.amount, columns(s.now.Txs[i].amount()))
 	}
+	widestHeading := s.now.paymentsHeading(max(1, len(s.now.Txs)-1))
+	leastRoute := max(len("PAYMENTS"), columns(widestHeading)-len("   ")-t.amount)
+	t.route = max(t.route, leastRoute)
 	const spaces = 5
 	free := width - spaces - t.amount - verdict - min(max(0, len(s.now.Sides)-1), 4) // less the dotted lines
 	needed := max(1, min(len(s.now.depthColumns(0)), (free-shortRoute)/(cell+1))) * (cell + 1)
 	t.isCut = t.route > free-needed
-	t.route = min(t.route, max(len("PAYMENTS"), free-needed))
+	t.route = min(t.route, max(leastRoute, free-needed))
 	free -= t.route
 	room := max(1, free/(cell+1))
 	all := s.now.depthColumns(room)
@@ -127,6 +130,25 @@ func (t *table) row(start string, cellOf func(column) string, end string) string
 	return b.String() + " " + end
 }
 
+// heading returns the first line of a table that shows so many payments.
+func (t *table) heading(s *scene, rows int) string {
+	last := strongStyle.paint("VERDICT")
+	if t.hidden > 0 {
+		last = faintStyle.paint(fmt.Sprintf("→ %d more", t.hidden))
+	}
+	names := func(c column) string { return strongStyle.paint(s.label(c.nodes, t.cell)) }
+	return t.row(left(s.paymentsHeading(rows), 1+t.route+2+t.amount), names, last)
+}
+
+// paymentsHeading counts the payments if some have no row. A full list may lack further ones.
+func (s *scene) paymentsHeading(rows int) string {
+	if rows == len(s.Txs) {
+		return heading("PAYMENTS", false)
+	}
+	isFull := s.Traffic != nil && len(s.Txs) >= maxShown
+	return heading("PAYMENTS", false) + fmt.Sprintf(" %d of %d", rows, len(s.Txs)) + cmdutil.Unless(!isFull, "+")
+}
+
 // paymentLines returns the table of payments, with a bar for the depth on each node.
 func (s *screen) paymentLines(width int) []string {
 	if len(s.now.Txs) == 0 {
@@ -140,12 +162,7 @@ func (s *screen) paymentLines(width int) []string {
 		return []string{heading("PAYMENTS", false) + faintStyle.paint("  none yet: "+how)}
 	}
 	t := s.layOutTable(width)
-	last := strongStyle.paint("VERDICT")
-	if t.hidden > 0 {
-		last = faintStyle.paint(fmt.Sprintf("→ %d more", t.hidden))
-	}
-	names := func(c column) string { return strongStyle.paint(s.now.label(c.nodes, t.cell)) }
-	lines := []string{t.row(left(heading("PAYMENTS", false), 1+t.route+2+t.amount), names, last)}
+	lines := []string{t.heading(s.now, len(s.now.Txs))}
 	for i := range s.now.Txs {
 		tx := &s.now.Txs[i]
 		start := pointer(i == s.cursor) + left(tx.route(), t.route) + "  " + right(tx.amount(), t.amount)

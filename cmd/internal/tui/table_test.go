@@ -54,9 +54,9 @@ func TestTableShowsNoRiskThatItsDepthsContradict(t *testing.T) {
 		want              string
 	}{
 		{1, 0, "■■■■■■ 41 ■····· 1 not yet Risk 20 %"},
-		{1, 56, "■■■■■■ 41 ■■■■■■ 57 not yet Risk outdated for you → ben"},
+		{1, 56, "■■■■■■ 41 ■■■■■■ 57 not yet Risk outdated for home → ben"},
 		{6, 0, "■■■■■■ 46 ■■■■■■ 6 ✓ confirmed Risk 0.059 %"},
-		{6, 56, "■■■■■■ 46 ■■■■■■ 62 ✓ confirmed Risk outdated for you → ben"},
+		{6, 56, "■■■■■■ 46 ■■■■■■ 62 ✓ confirmed Risk outdated for home → ben"},
 	} {
 		w := newWorld(t, false, "home", "ben", "cat")
 		w.serve(1)

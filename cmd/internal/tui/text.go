@@ -155,6 +155,9 @@ func firstSentences(text string, width int) string {
 	return text
 }
 
+// withFullStop ends a sentence, unless it is empty.
+func withFullStop(text string) string { return cmdutil.Unless(text == "", text+".") }
+
 // brief formats a duration in its largest unit, without decimal places.
 func brief(d time.Duration) string {
 	switch {

@@ -54,7 +54,7 @@ func TestUnheardNodeShowsItsSideOfSplit(t *testing.T) {
 	onBen.Transfer = &rpc.Transfer{From: "home", To: []string{rpc.OwnLabel}}
 	w.nodes[1].Answer("getrawtransaction", onBen)
 	w.checkDepths(w.poll())
-	expectTexts(t, w.screen(80, 24).text(), "your coin is spent on both sides", "you → ben 9 CRN")
+	expectTexts(t, w.screen(80, 24).text(), "home’s coin is spent on both sides", "home → ben 9 CRN")
 	golden(t, "own_split", w.screen(130, 45))
 	if calls := w.nodes[2].Calls; len(calls) > 0 {
 		t.Errorf("cat is heard, but got the calls %v", calls)
@@ -114,7 +114,7 @@ func TestUnheardNodeIsLeftAloneAfterHeal(t *testing.T) {
 	w.poll()
 	w.part(0, 0, 0)
 	w.mine(1, "", 1, 0, 2)
-	expectTexts(t, w.poll().Headline.Text, "won, 5 blocks to 2. Your payment to cat is undone.")
+	expectTexts(t, w.poll().Headline.Text, "won, 5 blocks to 2. home’s payment to cat is undone.")
 	calls := w.nodes[1].Count("gettimeline")
 	w.mine(int(healTime/time.Second), "", 0, 1, 2)
 	w.checkDepths(w.poll())

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
 	"cairn/converge/verdict"
 )
 
@@ -21,12 +22,23 @@ type condition struct {
 	// those from before the start of the node that had the depth on it at the first poll; they decide nothing
 	old map[chain.Hash]bool
 
-	wasMet   bool  // whether each transaction had the depth when the last poll asked for it
-	alone    bool  // whether a verdict rests on the queried node alone
-	decided  bool  // whether each transaction has the depth or is ruled out
-	ruledOut bool  // whether one of them is ruled out
-	wasEarly bool  // whether they all were decided at the first poll
-	trouble  error // why the last poll failed; nil if it succeeded
+	wasMet   bool    // whether each transaction had the depth when the last poll asked for it
+	decided  bool    // whether each transaction has the depth or is ruled out
+	worst    txClaim // the first that is ruled out, or else the one that has the depth on the fewest nodes
+	wasEarly bool    // whether they all were decided at the first poll
+	trouble  error   // why the last poll failed; nil if it succeeded
+}
+
+// txClaim is the claim on an awaited transaction.
+type txClaim struct {
+	id chain.Hash
+	query.Claim
+}
+
+func (c txClaim) isRuledOut() bool { return c.Outcome == verdict.RuledOut }
+
+func (c txClaim) isWorseThan(other txClaim) bool {
+	return !other.isRuledOut() && (c.isRuledOut() || c.Count.Have < other.Count.Have)
 }
 
 func (c *condition) goal() verdict.Goal {
@@ -36,20 +48,10 @@ func (c *condition) goal() verdict.Goal {
 	return verdict.Goal{Depth: c.depth}
 }
 
-// isShallow reports whether the condition asks for too little to call a payment confirmed.
-func (c *condition) isShallow() bool { return c.goal().Depth < verdict.UsualDepth }
-
-// nameOf returns the words for the outcome of a verdict on the goal.
-func (c *condition) nameOf(outcome string) string {
-	if outcome == verdict.Confirmed && c.isShallow() {
-		return blocks(uint64(c.depth)) + " deep"
-	}
-	return outcome
-}
-
 // record records the result of a poll: a scene, or the error.
 func (c *condition) record(s *scene, trouble error) {
-	c.decided, c.ruledOut, c.alone, c.wasEarly, c.trouble = false, false, false, true, trouble
+	c.decided, c.wasEarly = false, true
+	c.trouble = trouble
 	if trouble != nil {
 		c.wasMet = false
 		return
@@ -59,16 +61,17 @@ func (c *condition) record(s *scene, trouble error) {
 	}
 	awaited := c.awaited(s)
 	c.decided = c.depth > 0 && len(awaited) > 0
-	for _, tx := range awaited {
-		v := verdict.Of(tx.Facts, c.goal())
-		c.decided = c.decided && isDecided(v)
-		c.ruledOut = c.ruledOut || v.Outcome == verdict.RuledOut
-		c.alone = c.alone || v.Alone
+	for i, tx := range awaited {
+		claim := txClaim{tx.ID, query.ClaimOf(tx.Facts, c.goal()).WithoutFinality()}
+		if i == 0 || claim.isWorseThan(c.worst) {
+			c.worst = claim
+		}
+		c.decided = c.decided && isDecided(claim.Verdict)
 		c.wasEarly = c.wasEarly && c.early[tx.ID]
 	}
 	// If a tip has moved during the poll, a reorganisation may have undone one transaction before the next was read.
 	// The following poll shows that.
-	isMet := c.decided && !c.ruledOut
+	isMet := c.decided && !c.worst.isRuledOut()
 	if isMet && !c.wasMet && !haveSameTips(awaited) {
 		c.decided = false
 	}
@@ -119,11 +122,7 @@ func (c *condition) earlyNote() string {
 	if !c.decided || !c.wasEarly {
 		return ""
 	}
-	outcome := verdict.Confirmed
-	if c.ruledOut {
-		outcome = verdict.RuledOut
-	}
-	note := "this was already " + c.nameOf(outcome) + " when watch started"
+	note := "this was already " + c.worst.Name() + " when watch started"
 	if c.named {
 		return note
 	}
@@ -138,15 +137,23 @@ func (c *condition) exitError(err error) error {
 		return err
 	case err != nil:
 		return cmdutil.Unknown(err)
-	case c.decided && c.ruledOut:
-		return cmdutil.NegativeResult(fmt.Errorf("a transaction is ruled out, so it will not reach depth %d; but a bump or other rival "+
-			"may have paid the recipient: read `cairn help wallet-limits` before you pay again", c.depth))
+	case c.decided && c.worst.isRuledOut():
+		return cmdutil.NegativeResult(c.worst.exclusionError())
 	case c.decided:
 		return nil
 	case c.trouble != nil:
 		return fmt.Errorf("%w; the node does not answer: %v", c.undecidedError(), c.trouble)
 	}
 	return c.undecidedError()
+}
+
+func (c txClaim) exclusionError() error {
+	state := c.Name() + "; but"
+	if !c.IsProven() {
+		state = c.Reached() + ", but not ruled out yet; and"
+	}
+	return fmt.Errorf("%v is %s a bump or other rival may have paid the recipient: read `cairn help wallet-limits` before you pay again",
+		c.id, state)
 }
 
 // undecidedError returns the error for a command that ends before the condition is decided, or nil if there is no

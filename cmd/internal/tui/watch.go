@@ -40,14 +40,14 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"command only if there is no other; --only-new ignores earlier payments. Later payments\n" +
 			"count too, so give a TXID if others keep paying. NO_COLOR=1 turns off colours.\n\n" +
 			query.PayAgainHelp + "\n\n" +
-			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
+			"Exit codes with --until: 0 all transactions have the depth, 1 a rival has won as in\n" +
 			"`cairn wait`, 2 the command failed or ended before that, 64 usage error.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
 		RunE:    cmdutil.RunE(o.run),
 	})
 	cmd.Flags().BoolVar(&o.lines, "lines", false, "print lines, also on a terminal")
 	cmd.Flags().BoolVar(&o.onlyNew, "only-new", false, "without a TXID, ignore the payments that reached the node before this command started")
-	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
+	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or a rival has")
 	return cmd
 }
 

@@ -55,8 +55,8 @@ func TestWatchReportsEveryChange(t *testing.T) {
 		t.Errorf("%s, want %s", got, want)
 	}
 	watch("--until 2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
-		"tx "+cmdtest.ID("tx").String()+"  2 blocks deep  depths: ann 2 (this node), ben 2  risk 5.6 % with 10 % of the hash rate, "+
-			"without mining in advance\n")
+		"tx "+cmdtest.ID("tx").String()+"  at least 2 blocks deep  depths: ann 2 (this node), ben 2  "+
+			"risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
 }
 
 func TestWatchReportsEveryPaymentThatWasMinedBetweenTwoPolls(t *testing.T) {
@@ -141,7 +141,12 @@ func TestWatchExitsOnConflictingTransaction(t *testing.T) {
 	w.pay("rival", "ann", "cat", "coin", 5)
 	w.mine(3, "rival", 0)
 	w.watchScript(cmdtest.ID("tx").String()+" --until 3", func() { w.follow("3", 1) }).Expect(t, cmdutil.ExitFailure,
-		"ann -1 (this node)", "not ruled out yet", "at least 3 deep on all 2 nodes")
+		"ann -1 (this node)", "  excluded by at least 3 blocks  depths",
+		"not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes",
+		cmdtest.ID("tx").String()+" is excluded by at least 3 blocks on both nodes, but not ruled out yet")
+	w.mine(3, "", 0, 1)
+	w.watchScript(cmdtest.ID("tx").String()+" --until 3").Expect(t, cmdutil.ExitFailure,
+		"  ruled out  depths", cmdtest.ID("tx").String()+" is ruled out; but")
 }
 
 func TestWatchFailsIfInterruptedBeforeItsConditionHolds(t *testing.T) {
@@ -206,7 +211,7 @@ func TestWatchShowsPaymentFromBeforeRestart(t *testing.T) {
 	w.mine(3, "tx", 0, 1)
 	w.nodes[0].earlier = 1
 	w.poll()
-	w.screen(80, 24).expect(t, "you → ben  5 CRN  ■■■··· 3")
+	w.screen(80, 24).expect(t, "ann → ben  5 CRN  ■■■··· 3")
 	w.watchScript("--until 6", func() { w.mine(3, "", 0, 1) }).Expect(t, cmdutil.ExitOK, "ben 6")
 	w.expectToAwaitNext("--until 6") // by now, it is too deep to be the awaited one
 }
