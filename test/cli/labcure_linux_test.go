@@ -24,6 +24,9 @@ func TestCommandsNameCureOfLab(t *testing.T) {
 		inLab(fault).Expect(t, exitOK)
 	}
 	inLab("start node3").Expect(t, 1, "`cairn lab resume node3 --dir")
+	if status := inLab("status").Out; !regexp.MustCompile(`(?m)^node1 +\D+ \d+ +\S+ +0 `).MatchString(status) {
+		t.Errorf("node1 reaches no peer, but the lab says:\n%s", status)
+	}
 	id := strings.TrimSpace(inLab("send 5 --quiet").Out)
 	cures := []string{"`cairn lab heal --dir", "`cairn lab start node2 --dir", "`cairn lab resume node3 --dir"}
 	var advice string

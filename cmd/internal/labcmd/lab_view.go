@@ -33,6 +33,7 @@ func newView(l *lab.Lab) *labView { return &labView{Poller: labview.NewPoller(l)
 func (v *labView) showStatus(env *cmdutil.Env) error {
 	faults := v.Faults(env.Context())
 	views := v.PollWithFaults(env.Context(), faults)
+	v.AddUnreached(env.Context(), faults, views)
 	v.addBalances(env.Context(), views)
 	told, _ := v.Lab.Told(env.Context()) // ignore the error, because the table below shows which nodes do not answer
 	guests, _ := v.Lab.Guests(env.Context())
@@ -73,7 +74,7 @@ func listNodes(w io.Writer, views []labview.Node, guests []lab.Guest) {
 		if n.Trouble != "" {
 			l.Row(n.Name, state, "–", "–", "–", "–", "–")
 		} else {
-			l.Row(n.Name, state, heightOf(&n), n.Tip, n.Peers, cmdutil.FormatHashRate(n.Rate), balanceOf(&n))
+			l.Row(n.Name, state, heightOf(&n), n.Tip, n.Peers-n.Unreached, cmdutil.FormatHashRate(n.Rate), balanceOf(&n))
 		}
 		l.Note("  ", n.Notes(details))
 	}

@@ -20,12 +20,12 @@ func TestLabStatusOfFourNodesFitsScreen(t *testing.T) {
 		})
 	}
 	s.Nodes[1].Away, s.Nodes[1].Trouble = labview.NotRunning, "refused"
-	s.Nodes[2].Away = labview.CutOff
+	s.Nodes[2].Away, s.Nodes[2].Unreached = labview.CutOff, 3
 	s.Nodes[3].Away, s.Nodes[3].Faults = "not heard by node1", []string{"clock 5s ahead"}
 	const table = `NODE   STATE        HEIGHT  TIP        PEERS  HASH RATE  BALANCE
 node1  running      12345   …00000000  3      16.7 kH/s  117,999.99999776
 node2  not running  –       –          –      –          –
-node3  cut off      12345   …00000000  3      16.7 kH/s  117,999.99999776
+node3  cut off      12345   …00000000  0      16.7 kH/s  117,999.99999776
 node4  split        12345   …00000000  3      16.7 kH/s  117,999.99999776
   not heard by node1, clock 5s ahead
 `

@@ -49,6 +49,8 @@ type Node struct {
 
 	Balance *rpc.Amount `json:"balance"` // total of its wallet, as it sees it; nil if that is unknown. Poll does not set it
 
+	Unreached int `json:"-"` // number of Peers whose connections are open, but deliver nothing. Poll does not set it
+
 	Status *rpc.Status `json:"-"` // the node's whole answer; nil if it does not answer
 }
 
@@ -108,6 +110,28 @@ func (pl *Poller) Faults(ctx context.Context) *lab.State {
 	defer cancel()
 	s, _ := pl.Lab.Faults(ctx)
 	return &s
+}
+
+// AddUnreached sets the field Unreached of the nodes. A connection outlasts a cut or a pause until it times out.
+func (pl *Poller) AddUnreached(ctx context.Context, s *lab.State, nodes []Node) {
+	pl.Each(ctx, func(ctx context.Context, i int) {
+		n := &nodes[i]
+		lost := slices.DeleteFunc(slices.Clone(pl.Lab.Nodes), func(other lab.Node) bool { return reaches(s, n.Name, other.Name) })
+		if n.Trouble != "" || len(lost) == 0 {
+			return
+		}
+		peers, err := cmdutil.Call[[]rpc.Peer](ctx, pl.Clients[i], "getpeerinfo")
+		if err != nil {
+			n.Trouble = err.Error()
+			return
+		}
+		n.Peers = len(peers) // some may have timed out since the poll
+		for _, p := range peers {
+			if slices.ContainsFunc(lost, func(other lab.Node) bool { return other.Peer == p.ID }) {
+				n.Unreached++
+			}
+		}
+	})
 }
 
 // Bans says for each banned node, by name, which running nodes refuse it, and for how long.

@@ -48,6 +48,12 @@ func Unreachable(s *lab.State, names []string) map[string]string {
 	return words
 }
 
+// reaches reports whether a node would handle the messages that another sends over a connection between them.
+func reaches(s *lab.State, from, to string) bool {
+	isCut := func(link lab.LinkState) bool { return link.Cut && link.From == from && link.To == to }
+	return !slices.ContainsFunc(s.Links, isCut) && !slices.Contains(s.Paused, to)
+}
+
 // ActiveFaults describes the active faults of a running node, which can concern its behaviour, its clock and its links.
 func ActiveFaults(s *lab.State, name string, nodes int) (words []string) {
 	if b := s.Behaviours[name]; b != "" {
