@@ -38,6 +38,11 @@ func TestSuggestionsForGuessesWorkAsPasted(t *testing.T) {
 		}
 	}
 	enter("cairn node start --name dan").Expect(t, exitFailure, "For another node called dan, run `cairn node start dan`")
+	enter("cairn send bne 5").Expect(t, exitFailure, "cairn: \"bne\" is not an address or a known name; did you mean `cairn send ben 5`?\n")
+	const startRosa = "cairn node start rosa --network regtest"
+	enter("cairn send rosa 5").Expect(t, exitFailure, "`"+startRosa+"`")
+	enter(startRosa).Expect(t, exitOK)
+	enter("cairn send rosa 5").Expect(t, exitOK)
 	enter("cairn send ben 1 -y").Expect(t, exitOK)
 	enter("cairn rm -f ben").Expect(t, exitFailure, "`cairn node stop ben` and then `cairn node rm ben --yes`")
 	enter("cairn node stop ben").Expect(t, exitOK)

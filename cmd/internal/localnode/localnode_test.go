@@ -123,6 +123,7 @@ func TestAddressComesOnlyFromOwnNodesAndLabelsOfNetwork(t *testing.T) {
 		"ben": p.FormatAddress(first), "rosa": rosa, rosa: rosa, rosa[:20]: "mistyped or truncated",
 		"dan": "dan is your node on regtest",
 		"cat": "means both", "eve": "your names on dev: Rosa, ben, cat, home", "home": "there is no wallet",
+		"kim": "run `cairn node start kim`; for a peer",
 	} {
 		a, err := List().Address(p, word)
 		got := p.FormatAddress(a)

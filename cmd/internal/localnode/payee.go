@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/internal/advice"
 	"cairn/internal/english"
 	"cairn/wallet"
 )
@@ -125,8 +126,41 @@ func (nodes Nodes) Address(p *chain.Params, word string) (chain.Address, error) 
 		return a, fmt.Errorf("%w, and you have no named nodes on %s", notAddress, p.Name)
 	}
 	slices.Sort(names)
-	return a, fmt.Errorf("%q is not an address, nor one of your names on %s: %s; for a peer, ask its owner for the output of "+
-		"\"cairn wallet address\", which a node's --label %[1]s=ADDRESS can name", word, p.Name, english.CommaList(slices.Compact(names)))
+	return a, &UnknownPayeeError{word: word, network: p.Name, names: slices.Compact(names), start: nodes.lineToAdd(word, p)}
+}
+
+// lineToAdd returns the command that starts a new node which connects to the user's others on a network. It returns ""
+// if the name is taken, or if none of those nodes is in the usual folders.
+func (nodes Nodes) lineToAdd(name string, p *chain.Params) string {
+	isUsual := func(n Node) bool { return n.Kind == Usual || n.Kind == Named }
+	switch {
+	case slices.ContainsFunc(nodes, func(n Node) bool { return n.HasName(name) }), !slices.ContainsFunc(nodes.On(p), isUsual):
+		return ""
+	case p.Name == chain.Dev().Name:
+		return "cairn node start " + name
+	}
+	return "cairn node start " + name + " --network " + advice.Quote(p.Name)
+}
+
+// UnknownPayeeError is returned by Address for a word that could be a name, but is none of the user's.
+type UnknownPayeeError struct {
+	word, network string
+	names         []string
+	start         string // result of lineToAdd
+}
+
+func (e *UnknownPayeeError) Error() string {
+	text := fmt.Sprintf("%q is not an address, nor one of your names on %s: %s", e.word, e.network, english.CommaList(e.names))
+	if e.start != "" {
+		text += fmt.Sprintf("; for a new node of yours, run `%s`", e.start)
+	}
+	return text + fmt.Sprintf("; for a peer, ask its owner for the output of \"cairn wallet address\", "+
+		"which a node's --label %s=ADDRESS can name", e.word)
+}
+
+// Brief returns the text without advice, which is useless if the word is only mistyped.
+func (e *UnknownPayeeError) Brief() string {
+	return fmt.Sprintf("%q is not an address or a known name", e.word)
 }
 
 // onlyAddress returns the address of payees that share a name, if they all have the same.
