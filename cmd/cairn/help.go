@@ -98,10 +98,10 @@ var guides = map[string]guide{
 	},
 	"cairn wallet address": {example: "  cairn wallet address\n  cairn wallet address --new"},
 	"cairn wallet balance": {
-		"Asks a node for the coins of every address of the wallet. Coins in blocks can be spent\n" +
-			"now. Immature coins were mined, and can be spent after some more blocks. Waiting coins\n" +
-			"are not in a block yet; `cairn send` spends those that are your own change if the coins\n" +
-			"in blocks do not suffice.",
+		"Asks a node for the coins of every address of the wallet. Spendable coins are in blocks.\n" +
+			"Immature coins were mined, and can be spent after some more blocks. Waiting coins are not\n" +
+			"in a block yet; `cairn send` spends those that are your own change if the spendable ones\n" +
+			"do not suffice.",
 		"  cairn wallet balance\n  cairn wallet balance --wallet savings.json --json",
 	},
 	"cairn wallet create": {

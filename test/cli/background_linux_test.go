@@ -127,7 +127,7 @@ func TestNodeNamesInPaymentsPeersAndReset(t *testing.T) {
 	expectText(t, y.enter("cairn mine status --node cat"), paid.To)
 	y.enter("cairn mine generate 1")
 	y.enter("cairn rpc waitforblockheight 102 --node ben")
-	expectText(t, y.enter("cairn wallet balance --node ben"), "in blocks  5 CRN")
+	expectText(t, y.enter("cairn wallet balance --node ben"), "spendable  5 CRN")
 
 	y.fails("cairn node reset --all --yes", "nothing was deleted", "`cairn node stop --all`")
 	y.enter("cairn node stop --all")

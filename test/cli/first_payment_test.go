@@ -120,7 +120,7 @@ func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 			if !regexp.MustCompile(`ann ([6-9]|\d\d) \(this node\), ben ([6-9]|\d\d)`).MatchString(seen) {
 				t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
 			}
-			expectText(t, y.enter("cairn wallet balance --data-dir ben"), "in blocks  5 CRN")
+			expectText(t, y.enter("cairn wallet balance --data-dir ben"), "spendable  5 CRN")
 		})
 	}
 }

@@ -88,7 +88,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.awaitOutput("\npeer:rosa ", "tx", e.id)
 	e.typeUpTo("mine generate")
 	e.awaitTipOf("teacher", "sam")
-	expectText(t, e.typeUpTo("wallet balance"), "in blocks  30 CRN")
+	expectText(t, e.typeUpTo("wallet balance"), "spendable  30 CRN")
 	if r := sam.try("wait", e.id, "--timeout", "1s"); r.Code != exitUnknown {
 		t.Errorf("while rosa is away, the wait ends with %d:\n%s", r.Code, r.Out)
 	}

@@ -29,7 +29,7 @@ func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {
 		{"node start ben", "connected to home"},
 		{"send ben 5", "CRN to ben\n  address  dcrn1"},
 		{"watch --until 6", ", ben "},
-		{"wallet balance --node ben", "in blocks  5 CRN"},
+		{"wallet balance --node ben", "spendable  5 CRN"},
 		{"node stop --all", "ben has stopped"},
 		{"node logs ben", "msg=stopping"},
 	} {

@@ -120,11 +120,11 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 
 func (b *balance) print(out io.Writer) {
 	var t cmdutil.Table
-	spendable := "can be spent now"
+	spendable := "in blocks, can be spent now"
 	if b.Incomplete != "" {
 		spendable = "may be out of date or incomplete: " + b.Incomplete
 	}
-	t.Row("in blocks", inCRN(b.Confirmed), spendable)
+	t.Row("spendable", inCRN(b.Confirmed), spendable)
 	if b.Final != nil {
 		t.Row("  final", inCRN(*b.Final), "of these, in final blocks")
 	}
@@ -135,7 +135,7 @@ func (b *balance) print(out io.Writer) {
 	t.Print(out, "")
 	cmdutil.WrapNote(out, "", b.FinalityNote)
 	if b.dust.Coins > 0 {
-		fmt.Fprintf(out, "of the coins in blocks, `cairn send` does not spend %v\n", b.dust)
+		fmt.Fprintf(out, "of the spendable coins, `cairn send` does not spend %v\n", b.dust)
 	}
 }
 

@@ -180,7 +180,7 @@ func labHint(env *cmdutil.Env) string {
 }
 
 func printBalances(out io.Writer, rows []nodeBalance) {
-	t := cmdutil.Table{{"NODE", "TOTAL CRN", "IN BLOCKS", "IMMATURE", "WAITING", "STATE"}}
+	t := cmdutil.Table{{"NODE", "TOTAL CRN", "SPENDABLE", "IMMATURE", "WAITING", "STATE"}}
 	for _, r := range rows {
 		b := r.balance
 		if b == nil {

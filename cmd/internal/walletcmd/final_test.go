@@ -16,7 +16,7 @@ func TestWalletMarksOnlyFinalCoinsAndPayments(t *testing.T) {
 	const note = "finality is stalled: 2 of 4 votes, 3 needed"
 	f.Answer("getstatus",
 		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, FinalityNote: note}})
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "in blocks  3 CRN", "  final    1 CRN", note)
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "spendable  3 CRN", "  final    1 CRN", note)
 
 	var rewards []rpc.Account
 	for _, c := range []rpc.Coin{recent, old} {
