@@ -40,7 +40,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"command only if there is no other; --only-new ignores earlier payments. Later payments\n" +
 			"count too, so give a TXID if others keep paying. NO_COLOR=1 turns off colours.\n\n" +
 			query.PayAgainHelp + "\n\n" +
-			"Exit codes with --until: 0 all transactions have the depth, 1 a rival has won as in\n" +
+			"Exit codes with --until: 0 all transactions have the depth, 1 a rival has it, as in\n" +
 			"`cairn wait`, 2 the command failed or ended before that, 64 usage error.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
 		RunE:    cmdutil.RunE(o.run),
