@@ -174,7 +174,7 @@ func (m startMessage) rewardWords() string {
 	case m.started.Wallet != nil:
 		return "for this wallet"
 	}
-	return "for your wallet as soon as you have one"
+	return "for the public test wallet until you have your own"
 }
 
 // nextCommands returns the steps that are still missing for a payment between two nodes: a wallet, a peer, a miner.
