@@ -137,6 +137,18 @@ func TestLabConfirmsPaymentOnAllNodes(t *testing.T) {
 	}
 }
 
+func TestLabLimitsLogsOfItsNodes(t *testing.T) {
+	u := newSlowUser(t, "waits for the blocks of a real lab")
+	dir, _ := u.lab()
+	n := u.nodes(dir)[0]
+	const limit = 4 << 20
+	u.must(os.Truncate(filepath.Join(n.Dir, datadir.Log), limit))
+	u.until("the next line begins a new log", func() bool { return len(testfile.Text(t, n.Dir, datadir.Log)) < limit })
+	if older := testfile.Text(t, n.Dir, datadir.OlderLog); !strings.Contains(older, " block") {
+		t.Error("the older log has no line about a block")
+	}
+}
+
 func TestLabResolvesDoubleSpendAfterPartitionHeals(t *testing.T) {
 	u := newSlowUser(t, "waits for the blocks of a real lab")
 	dir, _ := u.lab()

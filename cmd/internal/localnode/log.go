@@ -75,8 +75,8 @@ func (l *BoundedLog) reopen() {
 	}
 }
 
-// readFrom returns the bytes of a log from an offset, and its size. A missing log is empty. Of a lab's log, which has
-// no limit, it returns only the end.
+// readFrom returns the bytes of a log from an offset, and its size. A missing log is empty. Of a log that exceeds its
+// limit, it returns only the end.
 func readFrom(path string, offset int64) (text []byte, size int64, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
