@@ -68,7 +68,7 @@ func TestNodeStartTwiceAtOnceGivesOneNode(t *testing.T) {
 func TestNodeStartSurvivesClosedTerminalAndKill(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts a node twice"), chain.Regtest())
 	term, shell := y.terminal(y.shell("sh -c 'cairn node start ben; cairn node logs ben --follow'"))
-	term.sees("msg=started", 1)
+	term.sees(" started version=", 1)
 	y.must(term.keys.Close())
 	shell.Wait()
 	y.enter("cairn mine generate 2 --node ben")

@@ -70,7 +70,7 @@ func (ty *typist) generate(blocks int, node string) []string {
 
 var foregroundNode = regexp.MustCompile(`^cairn node( --|$)`)
 
-var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
+var logLine = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d .*\n`)
 
 // startNode types a line that starts a node. It returns the start message without the lines of the log, because a peer
 // can connect before the node prints that message.

@@ -31,7 +31,7 @@ func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {
 		{"watch --until 6", ", ben "},
 		{"wallet balance --node ben", "spendable  5 CRN"},
 		{"node stop --all", "ben has stopped"},
-		{"node logs ben", "msg=stopping"},
+		{"node logs ben", " stopping\n"},
 	} {
 		if out := run(t, strings.Fields(step[0])...); !strings.Contains(out, step[1]) {
 			t.Fatalf("cairn %s does not print %q:\n%s", step[0], step[1], out)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"cairn/chain"
 )
@@ -32,10 +31,9 @@ func CheckOverwrite(path string, ours func(begin string) bool) error {
 	return err
 }
 
-// CreateLog creates a log file. It replaces an existing file only if the file begins with the given prefix.
-func CreateLog(path, prefix string) (*os.File, error) {
-	err := CheckOverwrite(path, func(begin string) bool { return strings.HasPrefix(begin, prefix) })
-	if err != nil {
+// CreateLog creates a log file. It replaces an existing file only if ours recognises the file's first bytes.
+func CreateLog(path string, ours func(begin string) bool) (*os.File, error) {
+	if err := CheckOverwrite(path, ours); err != nil {
 		return nil, err
 	}
 	return os.Create(path)

@@ -3,6 +3,7 @@ package labcmd
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/owner"
@@ -22,7 +23,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 		return err
 	}
 	path := filepath.Clean(dir) + ".log"
-	log, err := cmdutil.CreateLog(path, labLog)
+	log, err := cmdutil.CreateLog(path, func(begin string) bool { return strings.HasPrefix(begin, labLog) })
 	if err != nil {
 		return err
 	}

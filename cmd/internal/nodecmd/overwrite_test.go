@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/noderun"
 	"cairn/test/testfile"
 )
 
@@ -33,10 +35,18 @@ func TestCheckOverwriteProtectsUnrelatedFiles(t *testing.T) {
 			t.Errorf("%d bytes of headers: %v", len(earlier), err)
 		}
 	}
-	testfile.Write(t, path, "time=2026-01-02T03:04:05Z level=INFO\n")
-	log, err := cmdutil.CreateLog(path, regtestLog)
-	if err != nil {
-		t.Fatal(err)
+}
+
+func TestIsRegtestLogRecognisesOnlyOwnLogs(t *testing.T) {
+	var log strings.Builder
+	slog.New(noderun.NewTextHandler(&log, slog.LevelInfo)).Info(regtestLogTitle)
+	for begin, want := range map[string]bool{
+		log.String() + "2027-01-09 15:48:35 found": true,
+		"time=2026-01-02T03:04:05Z level=INFO\n":   true,
+		"2027-01-09 15:48:35 the shop has opened":  false,
+	} {
+		if got := isRegtestLog(begin); got != want {
+			t.Errorf("%q: %v", begin, got)
+		}
 	}
-	_ = log.Close()
 }

@@ -27,10 +27,9 @@ type Logs struct {
 // handlers that accept its level.
 func NewLogs(w io.Writer, level slog.Level, asJSON bool, others ...slog.Handler) *Logs {
 	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}}
-	everything := &slog.HandlerOptions{Level: slog.LevelDebug}
-	l.all = slog.NewTextHandler(w, everything)
+	l.all = NewTextHandler(w, slog.LevelDebug)
 	if asJSON {
-		l.all = slog.NewJSONHandler(w, everything)
+		l.all = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug})
 	}
 	l.all = slog.NewMultiHandler(append(others, l.all)...)
 	for _, part := range []string{logNode, logP2P, logRPC, logDatabase} {

@@ -28,7 +28,7 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	net.Debug("unheard again")
 	net.Info("said")
 	got := out.String()
-	if strings.Contains(got, "unheard") || !strings.Contains(got, "msg=heard peer=x of.what=1") || !strings.Contains(got, "said") {
+	if strings.Contains(got, "unheard") || !strings.Contains(got, " DEBUG heard peer=x of.what=1") || !strings.Contains(got, "said") {
 		t.Errorf("the log says %q", got)
 	}
 	if on := l.DebugLogs(); on[logP2P] || len(on) != 4 {
@@ -43,7 +43,7 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	defer log.SetFlags(log.Flags())
-	for level, want := range map[slog.Level]string{slog.LevelInfo: "", slog.LevelDebug: "msg=\"a small buffer\""} {
+	for level, want := range map[slog.Level]string{slog.LevelInfo: "", slog.LevelDebug: " DEBUG a small buffer\n"} {
 		l, out := bufferedLogs(level, false)
 		redirectStandardLog(l.logger(logP2P))
 		log.Print("a small buffer")
