@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cairn/chain"
+	"cairn/daemon/internal/activitylog"
 	"cairn/daemon/internal/automine"
 	"cairn/daemon/internal/censuskeeper"
 	"cairn/daemon/internal/chansync"
@@ -47,6 +48,7 @@ type Daemon struct {
 	offers    *offerkeeper.Keeper
 	peerNames peerNameCache
 	reorgs    *reorglog.Log
+	activity  *activitylog.Log
 	timeline  *timeline.Timeline
 	metrics   *metrics.Counters
 	checker   *allCores
@@ -116,6 +118,7 @@ func (d *Daemon) Close() {
 	d.cancel(ErrStopped)
 	d.all.Wait()
 	if d.net != nil {
+		d.loop.LookAfterStop(d.activity.Close)
 		d.census.Close()
 	}
 	if d.voteMarker != nil {

@@ -25,6 +25,7 @@
 //
 // These let users watch the node:
 //
+//	internal/activitylog   the log's lines about blocks and payments
 //	internal/timeline      arrivals and changes of tips
 //	internal/reorglog      past reorganisations
 //	internal/events        the events of /events

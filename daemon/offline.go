@@ -48,7 +48,7 @@ func runOffline(now chain.Time, c node.Config, s Store, move func(*node.Node) er
 func (o *offlineNode) open(life context.Context, now chain.Time, c node.Config) error {
 	o.loop = eventloop.New(life, eventloop.Config{
 		Store: o.store, Clock: func() time.Time { return time.UnixMilli(int64(now)) }, CheckDiskSpace: func() error { return nil },
-		Closing: life.Done(), Committed: func(time.Time) {}, Record: (*recorder.Recorder)(nil), Log: o.log,
+		Closing: life.Done(), Committed: func(time.Time) {}, Stored: func([]node.Step) {}, Record: (*recorder.Recorder)(nil), Log: o.log,
 		Fail: func(error) {}, // moveTip returns the error
 	})
 	o.saver = savedpool.New(life, savedpool.Config{

@@ -130,8 +130,11 @@ type Moved struct{}
 // Fees is returned when the mempool has changed enough to make a new block template worthwhile.
 type Fees struct{}
 
-// Received lists blocks that peers sent in their answers and that the player did not reject.
-type Received struct{ Blocks []chain.CheckedBlock }
+// Received lists blocks that a peer sent in an answer and that the player did not reject.
+type Received struct {
+	From   node.Peer
+	Blocks []chain.CheckedBlock
+}
 
 // Note describes a failure that the driver should log, but that is not a peer's fault.
 type Note struct {

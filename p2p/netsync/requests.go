@@ -227,7 +227,7 @@ func (m *Machine) passBodies(now chain.Time, from node.Peer, blocks []CheckedBod
 		if len(sound) > 0 {
 			out := m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Block(now, from, sound...) })
 			if out.Disposition != node.Reject {
-				m.addAction(Received{sound})
+				m.addAction(Received{from, sound})
 			}
 			m.blameIfRejected(from, out)
 			continue

@@ -31,6 +31,7 @@ type Config struct {
 	CheckDiskSpace func() error          // returns an error if the disk is too full for a commit
 	Closing        <-chan struct{}       // once closed, ends a long reorganisation, and a commit that waits for disk space
 	Committed      func(began time.Time) // called after each commit
+	Stored         func([]node.Step)     // called in the loop after each successful commit
 	Fail           func(error)           // stops the node; called when a query could not read the store
 	Record         Recorder
 	Log            *slog.Logger

@@ -67,6 +67,7 @@ func (s *loopStore) Commit(steps ...node.Step) error {
 		return err
 	}
 	s.loop.cfg.Record.Committed(steps)
+	s.loop.cfg.Stored(steps)
 	return nil
 }
 

@@ -48,10 +48,10 @@ func (l *Log) Collect(t eventloop.Turn) (b Batch) {
 	return b
 }
 
-// Write logs the reorganisations, and writes their records to disk.
+// Write warns of payments that the reorganisations have dropped, and writes their records to disk.
 func (l *Log) Write(b Batch) {
 	for _, r := range b.Reorgs {
-		l.logReorg(&r)
+		l.warnOfDropped(&r)
 	}
 	l.writeReorgs(b.gone, b.fresh)
 }
@@ -82,8 +82,7 @@ func (l *Log) Records() ([]rpc.ReorgRecord, error) {
 	})
 }
 
-func (l *Log) logReorg(r *node.Reorg) {
-	l.log.Info("switched to another branch", "undone", r.Depth(), "applied", r.Length(), "above", r.Fork.Height)
+func (l *Log) warnOfDropped(r *node.Reorg) {
 	if r.NoRoom > 0 {
 		l.log.Warn("the old branch had more payments than the node can keep: `cairn wallet history` shows which of yours are undone",
 			"dropped", r.NoRoom)
