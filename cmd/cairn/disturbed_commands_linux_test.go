@@ -176,7 +176,7 @@ func canonical(value any, ignored []string) string {
 			parts = append(parts, canonical(element, ignored))
 		}
 	default:
-		return cmdutil.ShortIDs(fmt.Sprint(v))
+		return cmdutil.Abbreviate(fmt.Sprint(v))
 	}
 	slices.Sort(parts)
 	return "{" + strings.Join(parts, " ") + "}"

@@ -52,6 +52,7 @@ func TestEveryShownIDWorksInTheNextCommand(t *testing.T) {
 		w.mine()
 	}
 	w.readScreens()
+	maps.Copy(w.shown, w.read("wait "+w.paid.ID().String()))
 	w.must(w.node.Close())
 	w.start()
 	w.enterAll()

@@ -35,9 +35,6 @@ var (
 	namedAddress = regexp.MustCompile(` \(` + addressPattern + `\)`)
 )
 
-// Short returns an id as Abbreviate does, for the full screens and the fields of --bytes, which have a fixed width. The
-// first digits of a block's id are always zeros.
+// Short returns an id as Abbreviate does, for texts that are the same in a pipe: the full screens, the fields of
+// --bytes, and the blocks of a simulation. The first digits of a block's id are always zeros.
 func Short(h chain.Hash) string { return "…" + h.Short() }
-
-// ShortIDs abbreviates all ids in a text.
-func ShortIDs(text string) string { return wholeID.ReplaceAllString(text, "…$1") }

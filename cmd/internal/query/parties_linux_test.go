@@ -50,7 +50,7 @@ you → a\nb            1 CRN    0.00000224  %v
 	f := cmdtest.NewFakeNode(t)
 	answerChain(t, f, body)
 	shown := f.RunOnTerminal(t, "block", "1")
-	shown.Expect(t, cmdutil.ExitOK, cmdutil.ShortIDs(fmt.Sprintf(want, ids...)))
+	shown.Expect(t, cmdutil.ExitOK, cmdutil.Abbreviate(fmt.Sprintf(want, ids...)))
 	shown.ExpectEscaped(t)
 	f.Run(t, "block", "1").Expect(t, cmdutil.ExitOK, fmt.Sprintf(want, ids...))
 	f.ExpectCalls(t, "", "getrawtransaction")

@@ -105,5 +105,5 @@ func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 		cmdutil.WrapNote(out, "  ", cmp.Or(w.claim.Note, w.voteNote()))
 	}
 	cmdutil.WrapNote(out, "  ", w.received)
-	cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
+	cmdutil.WrapNote(out, "  ", cmdutil.AbbreviateFor(out, w.Reason))
 }

@@ -216,8 +216,8 @@ func exclusion(k *cmdutil.Knowledge) string {
 	return ""
 }
 
-// print writes the ids of transactions as idOf returns them.
-func (c *change) print(out io.Writer, idOf func(chain.Hash) string) {
+// print passes the texts with ids through abbreviate.
+func (c *change) print(out io.Writer, abbreviate func(string) string) {
 	at := c.Time.Format(time.TimeOnly)
 	indent := strings.Repeat(" ", len(at))
 	if c.Trouble != "" {
@@ -228,7 +228,7 @@ func (c *change) print(out io.Writer, idOf func(chain.Hash) string) {
 	if c.FinalHeight != nil {
 		final = fmt.Sprintf("  final %d", *c.FinalHeight)
 	}
-	fmt.Fprintf(out, "%s  height %d %s%s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), final, peersWords(c), c.Waiting)
+	fmt.Fprintln(out, abbreviate(fmt.Sprintf("%s  height %d %v%s  %s  %d waiting", at, c.Height, c.Tip, final, peersWords(c), c.Waiting)))
 	cmdutil.WrapNote(out, indent+"  ", c.networkNews)
 	cmdutil.WrapNote(out, indent+"  ", c.stallNews)
 	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
@@ -236,15 +236,15 @@ func (c *change) print(out io.Writer, idOf func(chain.Hash) string) {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
 	for _, id := range c.Unknown {
-		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, idOf(id))
+		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, abbreviate(id.String()))
 	}
 	for _, tx := range c.Txs {
-		tx.print(out, indent, idOf(tx.ID), c.names)
+		tx.print(out, indent, c.names, abbreviate)
 	}
 	cmdutil.WrapNote(out, indent+"  ", c.summary)
 }
 
-func (w *watched) print(out io.Writer, indent, id string, names cmdutil.PeerNames) {
+func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames, abbreviate func(string) string) {
 	risk := ""
 	if w.Risk != nil && w.Verdict.Outcome != verdict.Final {
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
@@ -252,10 +252,10 @@ func (w *watched) print(out io.Writer, indent, id string, names cmdutil.PeerName
 	}
 	outcome := w.claim.Name()
 	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
-	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, id, outcome, strings.Join(depths, ", "), risk)
+	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, abbreviate(w.ID.String()), outcome, strings.Join(depths, ", "), risk)
 	already := cmdutil.Unless(!w.Already, "already "+outcome+" at the start")
 	alone := cmdutil.Unless(!w.Verdict.Alone, outcome+" on this node only")
-	for _, more := range []string{w.title, cmdutil.ShortIDs(w.Reason), w.claim.Remark(), alone, already} {
+	for _, more := range []string{w.title, abbreviate(w.Reason), w.claim.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }
@@ -273,7 +273,7 @@ func peersWords(c *change) string {
 		case *n.Tip == c.Tip:
 			list[i] = c.names.Label(n.Node) + " same"
 		default:
-			list[i] = fmt.Sprintf("%s %d %s", c.names.Label(n.Node), n.Height, cmdutil.Short(*n.Tip))
+			list[i] = fmt.Sprintf("%s %d %v", c.names.Label(n.Node), n.Height, n.Tip)
 		}
 	}
 	return "peers " + strings.Join(list, ", ")

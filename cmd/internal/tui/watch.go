@@ -107,7 +107,7 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 			return cmdutil.WriteJSON(env.Out, c, "")
 		}
 		var b bytes.Buffer
-		c.print(&b, func(id chain.Hash) string { return cmdutil.AbbreviateFor(env.Out, id.String()) })
+		c.print(&b, func(text string) string { return cmdutil.AbbreviateFor(env.Out, text) })
 		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
 		return err
 	})

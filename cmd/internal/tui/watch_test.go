@@ -54,7 +54,7 @@ func TestWatchReportsEveryChange(t *testing.T) {
 	if got := strings.Join(changes, ", "); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
-	watch("--until 2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
+	watch("--until 2").Expect(t, cmdutil.ExitOK, "height 1 "+cmdtest.ID("a1").String(), "reorganisation: 2 blocks undone, 3 applied",
 		"tx "+cmdtest.ID("tx").String()+"  at least 2 blocks deep  depths: ann 2 (this node), ben 2  "+
 			"risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
 }
