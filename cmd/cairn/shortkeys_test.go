@@ -95,6 +95,7 @@ func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
 		{"label", "shop=dcrn1", "node", "[shop=dcrn1]", "wallet request", ""},
 		{"wait", "6", "send", "6", "lab heal", "false"},
 		{"all", "true", "lab run", "true", "send", "false"},
+		{"record", "/history.jsonl", "node", "/history.jsonl", "sim run", ""},
 		{"until", "6", "watch", "6", "sim replay", "0s"},
 	} {
 		check := func(values map[string]string, warnings string) {

@@ -3,6 +3,7 @@ package history
 import (
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 
 	"cairn/chain"
 )
@@ -89,6 +90,8 @@ type Record struct {
 	Height  uint64          `json:"height,omitempty"`
 	Waits   []chain.Hash    `json:"waits,omitempty"`
 	Network json.RawMessage `json:"network,omitempty"`
+	// whether the simulator wrote the history, so that its blocks have no proof of work; set beside Network
+	Simulated bool `json:"simulated,omitempty"`
 
 	ID    *chain.Hash  `json:"id,omitempty"`
 	Prev  *chain.Hash  `json:"prev,omitempty"`
@@ -123,6 +126,18 @@ type Record struct {
 	Via   string `json:"via,omitempty"`
 	Took  int64  `json:"took,omitempty"`  // time until the node answered the payment, in ms
 	Probe bool   `json:"probe,omitempty"` // whether the lab itself made the payment, to measure availability
+}
+
+// Params parses the field Network. The result for a simulated network accepts any proof of work.
+func (r *Record) Params() (*chain.Params, error) {
+	if !r.Simulated {
+		return chain.ParseParams(r.Network)
+	}
+	p := &chain.Params{Proof: func(chain.Header) bool { return true }}
+	if err := json.Unmarshal(r.Network, p); err != nil {
+		return nil, fmt.Errorf("the simulated network: %w", err)
+	}
+	return chain.NewParams(p)
 }
 
 // Entry is a record in memory, with the time at which it was written. Entries that differ only in this time can share

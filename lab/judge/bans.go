@@ -19,7 +19,7 @@ func (j *Judge) bannedState(n *node) *state {
 func (j *Judge) explainNotBanned(n *node, s span) (Verdict, string) {
 	from := max(j.zero, n.lastMisbehaviour(s.to).from)
 	if s.to-from < banMS {
-		return Unknown, fmt.Sprintf("no honest node banned %s within %s", n.name, roundSeconds(s.to-from))
+		return Unknown, fmt.Sprintf("no honest node banned %s within %s", n.name, RoundSeconds(s.to-from))
 	}
 	return Fail, fmt.Sprintf("no honest node had banned %s by %s", n.name, j.formatTime(s.to))
 }

@@ -5,6 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/history"
+	"cairn/lab/scenario"
 )
 
 // CAP describes how partitions affected the network, in the terms of the CAP theorem: during a partition, nodes
@@ -38,6 +39,10 @@ type Side struct {
 
 	// confirmed payments that a reorganisation on this side disconnected; most of them were confirmed again
 	EverUndone int `json:"ever_undone"`
+	Lost       int `json:"lost"` // those of EverUndone whose fate is RuledOut
+
+	// whether the side got no probes because its nodes had no coins for them, while another side got some
+	NoCoins bool `json:"no_test_coins,omitempty"`
 
 	Waits []Wait `json:"waits,omitempty"` // with validators: the cost of waiting for confirmations, and of waiting for finality
 }
@@ -78,10 +83,10 @@ func (j *Judge) firstAgreementAfter(c *linkFault) (int64, bool) {
 // measureSide measures how the nodes on one side of a partition handled the payments that were submitted to them during
 // it. It counts the reorganisations until the time agreed.
 func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
-	side := Side{Nodes: namesOf(nodes), Waits: j.compareDepthAndFinality(nodes, s)}
+	side := Side{Nodes: namesOf(nodes), Waits: j.compareDepthAndFinality(nodes, s), NoCoins: j.lackedProbeCoins(nodes, s)}
 	nodes = preferHonest(nodes) // a payment on a secret branch is not confirmed
 	undone, undoneInCut := undonePayments(nodes, span{s.from, agreed + 1}), undonePayments(nodes, s)
-	witnesses := nodes // these decide whether a payment is lost
+	witnesses := nodes // these decide whether a payment is still undone at the end
 	if s.to < j.end {
 		witnesses = j.honestNodes(nil)
 	}
@@ -97,20 +102,37 @@ func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 		}
 		side.Served++
 		confirmed := func(n *node) bool { return j.tree.paymentDepth(n.tipAt(s.to-1), *r.ID) > 0 }
-		lost := func(n *node) bool { return !n.goneAt(j.end) && j.tree.paymentDepth(n.tipAt(j.end), *r.ID) <= 0 }
+		missing := func(n *node) bool { return !n.goneAt(j.end) && j.tree.paymentDepth(n.tipAt(j.end), *r.ID) <= 0 }
 		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, confirmed) {
 			continue
 		}
 		side.Confirmed++
 		if undone[*r.ID] != 0 {
 			side.EverUndone++
-			if slices.ContainsFunc(witnesses, lost) {
+			if slices.ContainsFunc(witnesses, missing) {
 				side.Undone++
+			}
+			if j.fateOf(*r.ID) == RuledOut {
+				side.Lost++
 			}
 		}
 	}
 	side.Median, side.Slowest = medianAndMax(took)
 	return side
+}
+
+// lackedProbeCoins reports whether only other nodes than the given ones made probes during a partition. A lab skips a
+// node only if it is halted, or has no coin.
+func (j *Judge) lackedProbeCoins(nodes []*node, s span) bool {
+	names, probed := namesOf(nodes), false
+	for r := range j.lab.ofKind(history.Pay, s) {
+		if r.Probe && slices.Contains(names, r.Via) {
+			return false
+		}
+		probed = probed || r.Probe
+	}
+	wasHalted := func(n *node) bool { return n.process.durationWithValue(scenario.Running, s) < s.length() }
+	return probed && !slices.ContainsFunc(nodes, wasHalted)
 }
 
 // medianAndMax returns zeros for an empty list. It sorts the list.

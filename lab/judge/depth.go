@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/converge"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 
@@ -39,13 +41,35 @@ func (j *Judge) paymentAtDepthState(name string, depth int64, nodes []*node) *st
 			return text
 		},
 		missed: func(s span) (Verdict, string) {
-			return j.explainTooShallow(name, depth, remainingNodes(nodes, s.to), s)
+			remaining := remainingNodes(nodes, s.to)
+			if depth > 0 && len(remaining) > 0 && !j.isRivalConfirmed(name, remaining, s.to) {
+				if worst, why := j.worstPaymentDepth(name, depth, remaining, s.to); worst < 0 {
+					return Unknown, why + ", but its rival was not confirmed yet"
+				}
+			}
+			return j.explainTooShallow(name, depth, remaining, s)
 		},
 	}
 }
 
+// isRivalConfirmed reports whether all of the nodes exclude a payment by as many blocks as confirm one.
+func (j *Judge) isRivalConfirmed(name string, nodes []*node, time int64) bool {
+	where := j.tree.locatePayment(*j.namedPayments[name].ID)
+	return !slices.ContainsFunc(nodes, func(n *node) bool {
+		tip := n.tipAt(time)
+		return tip == nil || converge.TxAgainst(j.tree, tip.id, where) < j.confirmedDepth()
+	})
+}
+
+// mayOvertake reports whether a payment was submitted to a Byzantine majority that may only have lacked luck until the
+// given time. Its branch can still replace a confirmed rival.
+func (j *Judge) mayOvertake(p history.Entry, time int64) bool {
+	withTraitor := slices.ContainsFunc(j.nodes, func(n *node) bool { return n.name == p.Via && !n.honest })
+	return withTraitor && j.oddsOfMajorityBehind(span{p.Time, time}) <= failureOdds
+}
+
 func (j *Judge) confirmedState(name string) *state {
-	return j.paymentAtDepthState(name, int64(j.plan.Confirmed), j.honestNodes(nil))
+	return j.paymentAtDepthState(name, j.confirmedDepth(), j.honestNodes(nil))
 }
 
 // reachesDepth reports whether a payment's depth meets the required one, which may be converge.Off.
@@ -73,13 +97,18 @@ func (j *Judge) worstPaymentDepth(name string, required int64, nodes []*node, ti
 }
 
 // explainTooShallow returns the verdict on a payment that never had enough confirmations on all of the given nodes at
-// the same time. The verdict is Fail only if enough blocks were found: one block more than the required confirmations,
-// because the first block may have been found before the payment reached its miner.
+// the same time. The verdict is Fail only if its rival is confirmed, or if enough blocks were found: one block more
+// than the required confirmations, because the first block may have been found before the payment reached its miner.
 func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s span) (Verdict, string) {
 	if !slices.ContainsFunc(nodes, func(n *node) bool { return n.tipAt(s.to) != nil }) {
 		return Unknown, "none of these nodes was running"
 	}
 	p := j.namedPayments[name]
+	worst, why := j.worstPaymentDepth(name, depth, nodes, s.to)
+	everywhere := remainingNodes(j.honestNodes(nil), s.to) // on another node, the payment may be final, or still win
+	if depth > 0 && worst < 0 && j.isRivalConfirmed(name, everywhere, s.to) && !j.mayOvertake(p, s.to) {
+		return Fail, why
+	}
 	last := j.endBeforeHeal(s.to)
 	from := j.lastRecoveryTime(p.Time, last)
 	var after []*block // blocks since the payment, newest first, on the best chain that has the fewest of them
@@ -89,10 +118,9 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 			after = blocks
 		}
 	}
-	worst, why := j.worstPaymentDepth(name, depth, nodes, s.to)
 	side := j.partitionSideOf(nodes[0], s)
 	// the payment has won against its rival, so no miner was late
-	contrary := depth < 0 && worst >= int64(j.plan.Confirmed) && !j.conditionsBefore(last).partitioned()
+	contrary := depth < 0 && worst >= j.confirmedDepth() && !j.conditionsBefore(last).partitioned()
 	depth = max(1, depth)
 	if found := int64(len(after)); found <= depth {
 		v, text := j.explainTooFewBlocks(found, depth+1, side, span{from, max(from+1, s.to)}, why)
@@ -109,7 +137,7 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 		odds = min(odds, j.oddsOfPaymentOmitted(*p.ID, after[depth:], side))
 	}
 	if odds <= failureOdds {
-		return Unknown, fmt.Sprintf("%s. By chance, that happens in 1 of %d runs", why, odds)
+		return Unknown, fmt.Sprintf("%s. By chance, that happens in %s", why, runsWithOdds(odds))
 	}
 	return Fail, why
 }
@@ -178,7 +206,8 @@ func (j *Judge) oneConfirmedState(names []string) *state {
 		}
 		for _, name := range names {
 			// keep the best verdict, because one confirmed payment is enough
-			if v, text := j.confirmedState(name).missed(span{s.to - 1, s.to}); detail == "" || Worse(verdict, v) != v {
+			v, text := j.explainTooShallow(name, j.confirmedDepth(), remainingNodes(st.nodes, s.to), span{s.to - 1, s.to})
+			if detail == "" || Worse(verdict, v) != v {
 				verdict, detail = v, text
 			}
 		}

@@ -8,5 +8,7 @@
 // Most expectations are about a state, which is true or false at each moment. Their time word says whether it must be
 // true at some moment, at every moment or at the last one: see state.go.
 //
+// Besides the verdict, a report measures the run: see outcome.go for payments, score.go for nodes and cap.go for cuts.
+//
 // The histories (package daemon/history) are the only input, so anyone who has them can reproduce the verdict.
 package judge

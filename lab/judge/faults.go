@@ -195,7 +195,7 @@ func (j *Judge) stopOrStartHadEffect(e *event) (bool, string) {
 			return false, fmt.Sprintf("%s was not running", n.name)
 		}
 		if r := n.firstActivityIn(span{d.from + settleMS/10, d.to}); r != nil {
-			return false, fmt.Sprintf("%s kept running and recorded %q %s later", n.name, r.Kind, roundSeconds(r.Time-e.time))
+			return false, fmt.Sprintf("%s kept running and recorded %q %s later", n.name, r.Kind, RoundSeconds(r.Time-e.time))
 		}
 	}
 	return true, "the histories have the expected gap"

@@ -19,7 +19,7 @@ type IdleEvent struct {
 }
 
 func (e IdleEvent) String() string {
-	text, when := e.Event, "at "+roundSeconds(e.At)
+	text, when := e.Event, "at "+RoundSeconds(e.At)
 	if e.Line > 0 {
 		text += fmt.Sprintf(" (line %d)", e.Line)
 	}

@@ -82,13 +82,14 @@ func percentage(part, whole int64) string { return fmt.Sprintf("%d%%", (200*part
 
 func (in *income) checkMoreThanShare(text string) (Verdict, string) {
 	if odds := converge.OddsOfMore(in.own, in.all, in.power, in.total); odds >= significantOdds {
-		return Pass, fmt.Sprintf("%s. An honest node has this many in 1 of %d runs", text, odds)
+		return Pass, fmt.Sprintf("%s. An honest node has this many in %s", text, runsWithOdds(odds))
 	}
 	odds := oddsOfFew(in.own, in.all, tenthMore(in.power, in.total), in.total)
 	if !in.honest {
 		odds = converge.OddsOfWithheld(in.own, in.all, tenthMore(in.power, in.total), in.total)
 	}
-	return failIfUnlikely(odds), fmt.Sprintf("%s. A node that earns a tenth more than its share has this few in 1 of %d runs", text, odds)
+	text = fmt.Sprintf("%s. A node that earns a tenth more than its share has this few in %s", text, runsWithOdds(odds))
+	return failIfUnlikely(odds), text
 }
 
 func (in *income) checkAtMost(percent int64, text string) (Verdict, string) {
@@ -97,12 +98,13 @@ func (in *income) checkAtMost(percent int64, text string) (Verdict, string) {
 		if !in.honest {
 			odds = converge.OddsOfWithheld(in.own, in.all, percent, 100)
 		}
-		return failIfUnlikely(odds), fmt.Sprintf("%s. A node that finds %d%% on average has this many in 1 of %d runs", text, percent, odds)
+		text = fmt.Sprintf("%s. A node that finds %d%% on average has this many in %s", text, percent, runsWithOdds(odds))
+		return failIfUnlikely(odds), text
 	}
 	// a share that is clearly above the limit, and at least the node's share of the hash rate
 	part, whole := max(100*in.power, tenthMore(percent*in.total, 100*in.total)), 100*in.total
 	odds := oddsOfFew(in.own, in.all, part, whole)
-	text = fmt.Sprintf("%s. A node that finds %s on average has this few in 1 of %d runs", text, percentage(part, whole), odds)
+	text = fmt.Sprintf("%s. A node that finds %s on average has this few in %s", text, percentage(part, whole), runsWithOdds(odds))
 	if odds >= upperLimitOdds {
 		return Pass, text
 	}

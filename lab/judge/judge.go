@@ -40,6 +40,7 @@ type Judge struct {
 	seed          uint64
 	namedPayments map[string]history.Entry // the lab's record of each payment with a name; its ID is nil if the node rejected it
 	pace          pace
+	lastTips      []*block // see distinctLastTips; set by Report
 	progress
 	timeline
 }
@@ -83,7 +84,8 @@ func (j *Judge) Report() (*Report, error) {
 	}
 	supply := j.tree.validateBlocks()
 	j.pace = j.measureBlockPace()
-	r := &Report{Verdict: Pass, Seed: j.seed, judge: j}
+	j.lastTips = j.distinctLastTips()
+	r := &Report{Verdict: Pass, Seed: j.seed, Simulated: j.header().Simulated, judge: j}
 	if j.unfinished() && !j.interrupted {
 		r.Verdict = Open
 	}
@@ -167,16 +169,24 @@ func (j *Judge) networkParams() (*chain.Params, error) {
 	if j.Params != nil {
 		return j.Params, nil
 	}
+	if first := j.header(); len(first.Network) > 0 {
+		return first.Params()
+	}
+	return nil, ErrEmpty
+}
+
+// header returns the first record of a history that describes the network, or an empty record if there is none.
+func (j *Judge) header() *history.Record {
 	lists := [][]history.Entry{j.lab.list}
 	for _, n := range j.nodes {
 		lists = append(lists, n.list)
 	}
 	for _, list := range lists {
-		if len(list) > 0 && len(list[0].Network) > 0 {
-			return chain.ParseParams(list[0].Network)
+		if len(list) > 0 && (len(list[0].Network) > 0 || list[0].Simulated) {
+			return list[0].Record
 		}
 	}
-	return nil, ErrEmpty
+	return new(history.Record)
 }
 
 // readLabHistory reads the list of nodes, the scenario and the executed events from the lab's history.
@@ -192,7 +202,6 @@ func (j *Judge) readLabHistory() error {
 	}
 	j.namedPayments = map[string]history.Entry{}
 	read := map[string]event{} // parsed events by text, cached because many events are repeated
-	ended := false
 	for _, r := range j.lab.list {
 		switch r.Kind {
 		case history.Lab:
@@ -202,7 +211,7 @@ func (j *Judge) readLabHistory() error {
 		case history.Zero:
 			j.zero = r.Time
 		case history.End:
-			j.end, ended = r.Time, true
+			j.end, j.ended = r.Time, true
 		case history.Do:
 			if err := j.readEvent(r, read); err != nil {
 				return err
@@ -215,7 +224,7 @@ func (j *Judge) readLabHistory() error {
 	}
 	slices.SortStableFunc(j.events, func(a, b *event) int { return cmp.Compare(a.time, b.time) })
 	j.plannedEnd = j.end
-	if !ended {
+	if !j.ended {
 		j.readUpcomingEvents()
 	}
 	for i, n := range j.nodes {
@@ -343,7 +352,7 @@ func (j *Judge) blockInterval() int64 {
 	return max(1, j.tree.params.Spacing*1000)
 }
 
-// roundSeconds formats a number of milliseconds, rounded to tenths of a second.
-func roundSeconds(ms int64) string {
+// RoundSeconds formats a number of milliseconds, rounded to tenths of a second.
+func RoundSeconds(ms int64) string {
 	return (time.Duration(ms) * time.Millisecond).Round(100 * time.Millisecond).String()
 }

@@ -393,6 +393,17 @@ func TestExpectationMissedByChanceDoesNotFailRun(t *testing.T) {
 	w.want(checks["expect by 20s: LETTER is 3 deep on all"], Unknown, "in 1 of")
 }
 
+// A lab writes the record of a payment after the node's answer, which takes 3 ms here.
+func TestOutcomeBeginsWhenPaymentIsSubmitted(t *testing.T) {
+	w := newTestRun(t, "until 60s")
+	w.run(1000, 5)
+	w.mine(7000, w.tip("ann"), w.names, w.pay(6000, "LETTER", 0, 5, "ann"))
+	r, _ := w.judge(8000)
+	if o := r.Outcomes()[0]; o.Sent != 5997 || o.InBlock != 7000 {
+		t.Errorf("%+v", o)
+	}
+}
+
 func TestReportReturnsErrorForEmptyHistory(t *testing.T) {
 	if _, err := new(Judge).Report(); !errors.Is(err, ErrEmpty) {
 		t.Errorf("%v", err)

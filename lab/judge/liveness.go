@@ -137,7 +137,7 @@ func (j *Judge) whyStallIsAllowed(c *conditions) string {
 		return fmt.Sprintf("more than %d%% of the messages are lost", heaviestLoss)
 	case 2*crossing > j.pace.fastest:
 		return fmt.Sprintf("with %d%% loss, a block needs about %s to reach all nodes, which is more than half the block interval",
-			c.highestLoss(), roundSeconds(crossing))
+			c.highestLoss(), RoundSeconds(crossing))
 	}
 	return ""
 }

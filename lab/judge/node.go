@@ -131,6 +131,22 @@ func (n *node) tipAt(time int64) *block {
 	return nil
 }
 
+// tipsDuring yields the tips that the node had during a period, each with its part of the period. It skips a tip that
+// was replaced within the same millisecond.
+func (n *node) tipsDuring(s span) iter.Seq2[span, *block] {
+	return func(yield func(span, *block) bool) {
+		for i := max(n.tipIndexAfter(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
+			part := span{max(s.from, n.tips[i].time), s.to}
+			if i+1 < len(n.tips) {
+				part.to = min(s.to, n.tips[i+1].time)
+			}
+			if part.from < part.to && !yield(part, n.tips[i].block) {
+				return
+			}
+		}
+	}
+}
+
 func (n *node) tipIndexAfter(time int64) int {
 	return sort.Search(len(n.tips), func(i int) bool { return n.tips[i].time > time })
 }

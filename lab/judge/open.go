@@ -15,6 +15,7 @@ type progress struct {
 	zero        int64             // start of the scenario
 	end         int64             // time up to which the run is judged: the last record or, while the run is in progress, Judge.Now
 	plannedEnd  int64             // planned end of the scenario, or end if that is later
+	ended       bool              // whether the lab has recorded the end of the scenario
 	interrupted bool              // whether the run is over although the lab did not record its end
 	upcoming    []*scenario.Event // planned events that have not happened yet
 }
@@ -26,7 +27,7 @@ func (p *progress) unfinished() bool { return p.plannedEnd > p.end }
 func (p *progress) unixMS(d time.Duration) int64 { return p.zero + d.Milliseconds() }
 
 // formatTime formats a time in Unix milliseconds as the seconds since the start of the scenario.
-func (p *progress) formatTime(t int64) string { return roundSeconds(t - p.zero) }
+func (p *progress) formatTime(t int64) string { return RoundSeconds(t - p.zero) }
 
 // lateMS is the maximum time, in milliseconds, between the planned time of an event and its execution by the lab.
 const lateMS = 1000

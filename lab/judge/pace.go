@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"math"
 	"math/big"
 	"slices"
 
@@ -49,6 +50,26 @@ func (j *Judge) meanBlockIntervalAfter(b *block) int64 {
 	return min(max(1, ms.Int64()), year)
 }
 
+// Blocks returns the number of blocks that were found since the start of the scenario, on all branches.
+func (r *Report) Blocks() int64 { return r.judge.countBlocks(span{r.judge.zero, math.MaxInt64}, nil) }
+
+// ExpectedBlocks returns the mean of Blocks if each node mines at its planned hash rate, on the tips that it had. Real
+// nodes fall short of it on a busy machine. It returns 0 if the histories are not those of a whole scenario.
+func (r *Report) ExpectedBlocks() int64 {
+	j, millionths := r.judge, int64(0)
+	if !j.ended || j.plan == nil {
+		return 0
+	}
+	for _, n := range j.nodes {
+		for part, tip := range n.tipsDuring(span{j.zero, j.end}) {
+			if tip.invalid == nil {
+				millionths += j.countHashes([]*node{n}, part) / j.meanBlockIntervalAfter(tip)
+			}
+		}
+	}
+	return (millionths + million/2) / million
+}
+
 // slowestBlockInterval returns an upper bound of the expected time between two blocks during a period, given the hashes
 // that were computed in it.
 func (j *Judge) slowestBlockInterval(s span) int64 {
@@ -95,5 +116,5 @@ func (p pace) blocksNeededToAgree(blocks int64) int64 {
 
 // whyTooSlow explains why blocksNeededToAgree has returned endless.
 func (p pace) whyTooSlow() string {
-	return "blocks can need about " + roundSeconds(p.propagation) + " to reach the slowest node, which is too long to expect agreement"
+	return "blocks can need about " + RoundSeconds(p.propagation) + " to reach the slowest node, which is too long to expect agreement"
 }

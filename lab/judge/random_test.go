@@ -264,6 +264,11 @@ func (b branch) depth(name string) int {
 
 // judgeAt returns the judge's verdicts on the claims of the plan, given the histories up to a time.
 func (rr *randomRun) judgeAt(plan scenario.Scenario, now int) ([]Check, error) {
+	return rr.newJudge(plan, now).Claims()
+}
+
+// newJudge returns a judge that has read the histories up to a time.
+func (rr *randomRun) newJudge(plan scenario.Scenario, now int) *Judge {
 	plan.Interval = randomInterval * time.Millisecond
 	plan.Events = slices.DeleteFunc(slices.Clone(plan.Events), func(e scenario.Event) bool { return e.At.Milliseconds() <= int64(now) })
 	j := &Judge{Params: rr.params, Plan: &plan, Now: born + int64(now)}
@@ -283,5 +288,5 @@ func (rr *randomRun) judgeAt(plan scenario.Scenario, now int) ([]Check, error) {
 	for i, name := range randomNames {
 		j.AddNode(name, soFar(rr.histories[i]))
 	}
-	return j.Claims()
+	return j
 }

@@ -66,6 +66,8 @@ type Report struct {
 	Scores  []Score `json:"nodes"`
 	CAP     CAP     `json:"cap"`
 
+	Simulated bool `json:"simulated,omitempty"` // whether the nodes were simulated, so that their blocks have no proof of work
+
 	Payments Payments    `json:"payments"`
 	Idle     []IdleEvent `json:"idle_events"`
 

@@ -11,7 +11,7 @@ import (
 type Score struct {
 	Name   string             `json:"name"`
 	Turned scenario.Behaviour `json:"behaviour,omitempty"` // the node's last Byzantine behaviour; empty if it was always honest
-	// the node's share of all computed hashes, in thousandths; a node that is down computes none
+	// the node's share of the hashes that the scenario planned, in thousandths; a node that is down has none
 	Power  int64 `json:"power_permille"`
 	Found  int   `json:"found"`  // number of blocks that the node found, on any branch
 	Blocks int   `json:"blocks"` // number of blocks that the node found and that are on the best chain at the end
@@ -21,6 +21,7 @@ type Score struct {
 
 	// number of payments that reorganisations on this node disconnected; most were confirmed again
 	EverUndone int `json:"payments_ever_undone"`
+	Lost       int `json:"payments_lost"` // those of EverUndone whose fate is RuledOut
 
 	// Withheld is the number of the node's blocks that are not on the best chain, but on a branch that the node still
 	// withholds at the end, and that has at least as much work.
@@ -44,6 +45,9 @@ func (j *Judge) nodeScores() (scores []Score, power []int64) {
 		for id := range undone {
 			if j.tree.paymentDepth(n.tipAt(j.end), id) <= 0 {
 				s.Undone++
+			}
+			if j.fateOf(id) == RuledOut {
+				s.Lost++
 			}
 		}
 		scores, power = append(scores, s), append(power, share)

@@ -33,9 +33,17 @@ func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span,
 	power, all := j.hashShare(miners, s)
 	interval := j.slowestBlockInterval(s) + j.pace.propagation // adding the delay accounts for stale blocks
 	odds := converge.OddsOfFewer(needed, power*s.length(), all*interval)
-	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in 1 of %d runs",
-		why, roundSeconds(s.length()), needed, odds)
+	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in %s",
+		why, RoundSeconds(s.length()), needed, runsWithOdds(odds))
 	return failIfUnlikely(odds), text
+}
+
+// runsWithOdds says in which runs a result with the given odds occurs.
+func runsWithOdds(odds int64) string {
+	if odds <= 1 {
+		return "most runs"
+	}
+	return fmt.Sprintf("1 of %d runs", odds)
 }
 
 // failIfUnlikely returns the verdict on an unmet expectation that chance causes in one of the given number of runs.

@@ -87,13 +87,9 @@ func periodsOnAll(nodes []*node, s span, on func(*node) []span) []span {
 
 // periodsWithTip returns the parts of s in which the tip of the node's best chain satisfies a condition.
 func (n *node) periodsWithTip(s span, is func(tip *block) bool) (list []span) {
-	for i := max(n.tipIndexAfter(s.from)-1, 0); i < len(n.tips) && n.tips[i].time < s.to; i++ {
-		part := span{max(s.from, n.tips[i].time), s.to}
-		if i+1 < len(n.tips) {
-			part.to = min(s.to, n.tips[i+1].time)
-		}
+	for part, tip := range n.tipsDuring(s) {
 		switch last := len(list) - 1; {
-		case part.from >= part.to || !is(n.tips[i].block):
+		case !is(tip):
 		case last >= 0 && list[last].to == part.from:
 			list[last].to = part.to
 		default:

@@ -100,20 +100,20 @@ func (r *Report) nameListShortener() func(string) string {
 	}
 }
 
-// outlierScores returns the scores of the nodes that stand out, and a sentence that summarises the others. Undone
+// outlierScores returns the scores of the nodes that stand out, and a sentence that summarises the others. Lost
 // payments and bans make a node stand out only if few nodes have them.
 func (r *Report) outlierScores(blocks int) (few []Score, others string) {
 	few = []Score{} // must not be nil, which JSON would encode as null
-	undone, banned := 0, 0
+	lost, banned := 0, 0
 	for _, s := range r.Scores {
-		undone += min(1, s.Undone)
+		lost += min(1, s.Lost)
 		banned += min(1, s.Banned)
 	}
 	odd := r.improbableBlockCounts(blocks)
 	rest := otherNodes{powerLow: million, blocksLow: math.MaxInt}
 	for i, s := range r.Scores {
 		told := s.Turned != "" || s.Power >= 100 || odd[i] ||
-			s.Undone > 0 && undone <= fewNames || s.Banned > 0 && banned <= fewNames
+			s.Lost > 0 && lost <= fewNames || s.Banned > 0 && banned <= fewNames
 		if told && len(few) < fewNodes {
 			few = append(few, s)
 			continue
@@ -147,29 +147,29 @@ func (r *Report) improbableBlockCounts(blocks int) []bool {
 
 // otherNodes summarises the scores of the nodes that the text report does not list individually.
 type otherNodes struct {
-	nodes, undone, banned int
+	nodes, lost, banned   int
 	powerLow, powerHigh   int64 // lowest and highest share of the hash rate, in millionths
 	blocksLow, blocksHigh int
 }
 
 func (n *otherNodes) addScore(s Score, power int64) {
 	n.nodes++
-	n.undone += min(1, s.Undone)
+	n.lost += min(1, s.Lost)
 	n.banned += min(1, s.Banned)
 	n.powerLow, n.powerHigh = min(n.powerLow, power), max(n.powerHigh, power)
 	n.blocksLow, n.blocksHigh = min(n.blocksLow, s.Blocks), max(n.blocksHigh, s.Blocks)
 }
 
 func (n *otherNodes) describe(others bool) string {
-	who, undone, banned := fmt.Sprintf("All %d nodes", n.nodes), "no payments lost", "none banned"
+	who, lost, banned := fmt.Sprintf("All %d nodes", n.nodes), "no payments lost", "none banned"
 	if n.nodes == 0 {
 		return ""
 	}
 	if others {
 		who = english.PluralInWords(n.nodes, "other", "others")
 	}
-	if n.undone > 0 {
-		undone = "payments lost on " + strconv.Itoa(n.undone)
+	if n.lost > 0 {
+		lost = "payments lost on " + strconv.Itoa(n.lost)
 	}
 	if n.banned > 0 {
 		banned = strconv.Itoa(n.banned) + " banned"
@@ -181,7 +181,7 @@ func (n *otherNodes) describe(others bool) string {
 	if n.blocksLow < n.blocksHigh {
 		blocks = fmt.Sprintf("%d to %d blocks", n.blocksLow, n.blocksHigh)
 	}
-	return fmt.Sprintf("%s: %s %% of the power and %s each, %s, %s", who, power, blocks, undone, banned)
+	return fmt.Sprintf("%s: %s %% of the power and %s each, %s, %s", who, power, blocks, lost, banned)
 }
 
 // percent formats a share, given in millionths, as a percentage with up to two decimals.

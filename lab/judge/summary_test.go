@@ -30,10 +30,10 @@ func TestSummaryListsOutlierNodes(t *testing.T) {
 		"luck":            {func(s []Score) { s[6].Blocks = 4 }, "", "and 1 to 4 blocks each"},
 		"more than luck":  {func(s []Score) { s[6].Blocks = 30 }, "node7", "and one block each"},
 		"one was banned":  {func(s []Score) { s[3].Banned = 2 }, "node4", "none banned"},
-		"a payment's end": {func(s []Score) { s[3].Undone, s[8].Undone = 1, 2 }, "node4 node9", "no payments lost"},
+		"a payment's end": {func(s []Score) { s[3].Lost, s[8].Lost = 1, 2 }, "node4 node9", "no payments lost"},
 		"half of them lost a payment": {func(s []Score) {
 			for i := range 250 {
-				s[i].Undone = 1
+				s[i].Lost = 1
 			}
 		}, "", "payments lost on 250, none banned"},
 	} {

@@ -142,7 +142,7 @@ func TestLastCheckOfScenario(t *testing.T) {
 		{selfish + "expect eve earns at most 30%", 20, judge.Pass, "if eve published its withheld branch"},
 		{selfish + "expect eve earns more than its share", 5, judge.Fail, "if eve published its withheld branch"},
 		{short + "expect something 2 deep is undone", 40, judge.Fail, "one block was found in 10s, 2 were needed"},
-		{short + "expect something 20 deep is undone", 1, judge.Pass, "in 1 of 1 runs"},
+		{short + "expect something 20 deep is undone", 1, judge.Pass, "in most runs"},
 		{four + "until 2m;expect something 2 deep is undone", 1, judge.Unknown, "nothing 2 deep was undone"},
 		{four + "until 2m;at 0s turn dan selfish;expect something 3 deep is undone", 5, judge.Fail, "dan causes by withholding blocks"},
 		{four + "until 2m;links 500ms;expect something 2 deep is undone", 5, judge.Fail, "the delay of the links"},

@@ -114,6 +114,74 @@ func TestJudgeAgreesWithNaiveTwinOnRandomHistories(t *testing.T) {
 	}
 }
 
+func TestOutcomesAgreeWithNaiveTwinOnRandomHistories(t *testing.T) {
+	p := chaintest.Retargeting()
+	payments, fates := randomPayments(p), map[Fate]bool{}
+	for seed := range uint64(200) {
+		rr := newRandomRun(seed, p, payments)
+		plan, err := scenario.Parse(rr.text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		j := rr.newJudge(*plan, randomEnd)
+		if _, err := j.Claims(); err != nil {
+			t.Fatal(err)
+		}
+		j.lastTips = j.distinctLastTips()
+		for _, got := range (&Report{judge: j}).Outcomes() {
+			if want := rr.outcome(got); got != want {
+				t.Fatalf("seed %d: got %+v, want %+v\n%s", seed, got, want, rr.text)
+			}
+			fates[got.Fate] = true
+		}
+	}
+	if len(fates) != 3 {
+		t.Errorf("the runs had only the fates %v", fates)
+	}
+}
+
+// outcome returns o with the times, the undone depth and the fate that the snapshots show.
+func (rr *randomRun) outcome(o Outcome) Outcome {
+	o.InBlock, o.DeepOnAll, o.UndoneDepth, o.Fate = Never, Never, 0, Undecided
+	for t := range randomEnd + 1 {
+		if rr.everDeep(o.Name, 1, t, t+1) {
+			o.InBlock = min(o.InBlock, int64(t))
+		}
+		if rr.confirmed(o.Name, t) {
+			o.DeepOnAll = min(o.DeepOnAll, int64(t))
+		}
+	}
+	switch {
+	case rr.confirmed(o.Name, randomEnd):
+		o.Fate = Confirmed
+	case rr.onAll(rr.honest(), randomEnd, func(i int) bool { return rr.snapshots[randomEnd].chains[i].depth(o.Name) < 0 }):
+		o.Fate = RuledOut
+	}
+	for _, i := range rr.honest() {
+		o.UndoneDepth = max(o.UndoneDepth, rr.undoneDepth(o.Name, i))
+	}
+	return o
+}
+
+// undoneDepth returns the greatest depth that a payment has had in a block that a node then gave up, except in a wipe.
+func (rr *randomRun) undoneDepth(name string, node int) (most int64) {
+	var holder branch // the chain up to the block with the payment
+	reached := 0
+	for _, s := range rr.snapshots {
+		now := s.chains[node]
+		if !now.contains(holder) {
+			if !s.wiped[node] {
+				most = max(most, int64(reached))
+			}
+			holder, reached = nil, 0
+		}
+		if depth := now.depth(name); depth > 0 {
+			holder, reached = now[:len(now)-depth+1], max(reached, depth)
+		}
+	}
+	return most
+}
+
 // verdicts returns the judge's verdicts on the whole run. It checks that those which the judge gives at a random moment
 // of the run are open, or pass or fail as they finally do.
 func (rr *randomRun) verdicts(t *testing.T, seed uint64, expectations string) []Check {

@@ -31,7 +31,8 @@ func (j *Judge) checkBlockUndoneClaim(c *scenario.Expectation, s span) (Verdict,
 func (j *Judge) explainNotUndone(depth int64, s span, why string) (Verdict, string) {
 	odds := j.oddsOfMajorityBehind(s)
 	if odds <= failureOdds {
-		return Unknown, fmt.Sprintf("%s, but Byzantine nodes have most of the hash rate. They need this long in 1 of %d runs", why, odds)
+		return Unknown, fmt.Sprintf("%s, but Byzantine nodes have most of the hash rate. They need this long in %s",
+			why, runsWithOdds(odds))
 	}
 	explained := why
 	for _, c := range j.cuts {

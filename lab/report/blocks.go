@@ -32,7 +32,7 @@ func blocksTable(t *judge.Trace) []byte {
 			finder = t.Nodes[b.Finder].Name
 		}
 		median, slowest := delays(b)
-		put(strconv.FormatUint(b.Height, 10), b.ID.String(), b.Prev.String(), seconds(t, b.Found), finder, strconv.FormatBool(b.Best),
+		put(strconv.FormatUint(b.Height, 10), b.ID.String(), b.Prev.String(), seconds(b.Found-t.Zero), finder, strconv.FormatBool(b.Best),
 			strconv.Itoa(len(b.Txs)), strconv.Itoa(len(b.Taken)), strconv.FormatInt(median, 10), strconv.FormatInt(slowest, 10))
 	}
 	w.Flush()

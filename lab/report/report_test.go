@@ -96,6 +96,19 @@ func TestReportDescribesRun(t *testing.T) {
 	}
 }
 
+func TestReportHasTableOfPayments(t *testing.T) {
+	base, _ := play(t, "nodes ann ben\nuntil 40s\nat 1s ann pays ben 1 as A\nat 2s ann pays ben 2 as B with the coin of A\n"+
+		"at 35s cut ann\nat 39999ms ben pays ann 1\n")
+	want := `^name,payment,payer,payee,sent_s,in_block_s,deep_on_payee_s,deep_on_all_s,undone_depth,fate
+A,[0-9a-f]{64},ann,ben,1\.000(,\d+\.\d{3}){3},0,confirmed
+B,,ann,ben,,,,,0,refused
+,[0-9a-f]{64},ben,ann,39\.999,,,,0,undecided
+$`
+	if table := testfile.Text(t, base+report.Payments); !regexp.MustCompile(want).MatchString(table) {
+		t.Errorf("the table is:\n%s", table)
+	}
+}
+
 func TestScenarioTextIsHTMLEscaped(t *testing.T) {
 	base, r := play(t, "title "+hostile+"\nnodes ann ben\nuntil 20s\nat 1s ann pays ben 1 as X\n")
 	if r.Run.Title != hostile || r.Run.Save == "" || !strings.Contains(r.Run.Command, r.Run.Save) {
@@ -120,16 +133,16 @@ func TestReportPathMustBeInExistingFolder(t *testing.T) {
 	}
 }
 
-// The user specifies one file, and three are written. None of them may replace a file of the user.
+// The user specifies one file, and four are written. None of them may replace a file of the user.
 func TestWritingReportDoesNotOverwriteUserFiles(t *testing.T) {
 	base, _ := play(t, "nodes ann ben\nuntil 20s\n")
 	if err := report.Possible(base + report.HTML); err != nil {
 		t.Errorf("replace an earlier report: %v", err)
 	}
-	if files := report.Written(base + report.HTML); len(files) != 3 {
+	if files := report.Written(base + report.HTML); len(files) != 4 {
 		t.Errorf("files of the report: %q", files)
 	}
-	for _, ending := range []string{report.HTML, report.JSON, report.CSV} {
+	for _, ending := range []string{report.HTML, report.JSON, report.CSV, report.Payments} {
 		path := filepath.Join(t.TempDir(), "week3")
 		for text, free := range map[string]bool{"": true, "[1,2]": false, "height,weight": false} {
 			testfile.Write(t, path+ending, text)

@@ -23,7 +23,7 @@ func ReplayHistory(lines []*history.Record) (*Followed, error) {
 	if len(lines) == 0 || len(lines[0].Network) == 0 {
 		return nil, errors.New("the history does not begin with a start")
 	}
-	p, err := chain.ParseParams(lines[0].Network)
+	p, err := lines[0].Params()
 	if err != nil {
 		return nil, err
 	}

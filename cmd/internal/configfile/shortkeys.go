@@ -18,6 +18,7 @@ var shortKeys = map[string][]string{
 	"listen":     {"node", "lab-node"},
 	"nodes":      {"wait", "send"},
 	"payments":   {"wallet-history"},
+	"record":     {"node", "lab-node"},
 	"timeout":    {"wait", "send"},
 	"to":         {"mine-generate"},
 	"until":      {"watch"},

@@ -50,7 +50,7 @@ func (o *judgeOptions) run(env *cmdutil.Env, args []string) error {
 		return cmdutil.BadInput(err)
 	}
 	shown := showVerdict(env, r, r)
-	return cmp.Or(saveReport(env, r, o.report, false), shown)
+	return cmp.Or(saveReport(env, r, o.report), shown)
 }
 
 // judgeFolder judges the histories of all nodes in a lab's folder. If path is a file, it judges the history in that
@@ -134,6 +134,8 @@ func verdictReason(r *judge.Report) string {
 
 func writeReport(w io.Writer, r *judge.Report) {
 	brief := r.Summarise()
+	writeVerdict(w, r.Verdict, tallyOf(r), r.Depth())
+	fmt.Fprintf(w, "%s\n\n", describeSize(r))
 	writeRunChecks(w, brief.Checks)
 	if len(r.ByHand) > 0 {
 		fmt.Fprintf(w, "\nEvents that were added by hand during the run: %s.\n", strings.Join(r.ByHand, "; "))
@@ -143,7 +145,39 @@ func writeReport(w io.Writer, r *judge.Report) {
 	for _, cut := range brief.CAP.Cuts {
 		writePartition(w, &cut)
 	}
-	fmt.Fprintf(w, "\nverdict: %s\n", r.Verdict)
+}
+
+func tallyOf(r *judge.Report) (t judge.Tally) {
+	t.Add(r.Outcomes()...)
+	return t
+}
+
+// writeVerdict prints the verdict on one or more runs, and how long their payments took to reach the given depth.
+func writeVerdict(w io.Writer, v judge.Verdict, t judge.Tally, depth int64) {
+	fmt.Fprintf(w, "verdict: %s\n", v)
+	if t.Deep+t.Pending == 0 {
+		return
+	}
+	text := fmt.Sprintf("unknown, because no payment was %d deep on all nodes", depth)
+	if t.Deep > 0 {
+		text = fmt.Sprintf("%s until %d deep on all nodes", judge.RoundSeconds(t.Waited/int64(t.Deep)), depth)
+		text += cmdutil.Unless(t.Deep == 1, fmt.Sprintf(", the mean of %d payments", t.Deep))
+		text += cmdutil.Unless(t.Pending == 0, fmt.Sprintf("; %d more did not get there before the end", t.Pending))
+	}
+	cmdutil.Wrap(w, "time to confirm: ", text)
+}
+
+// describeSize returns the numbers of a run's nodes and blocks. Real nodes find fewer blocks than expected if the
+// machine is busy.
+func describeSize(r *judge.Report) string {
+	blocks := cmdutil.Plural(int(r.Blocks()), "block", "blocks")
+	if r.Simulated {
+		return cmdutil.Plural(len(r.Scores), "simulated node", "simulated nodes") + ", " + blocks
+	}
+	if expected := r.ExpectedBlocks(); expected > 0 {
+		blocks += fmt.Sprintf(", %d expected", expected)
+	}
+	return cmdutil.Plural(len(r.Scores), "node", "nodes") + ", " + blocks
 }
 
 // writeRunChecks prints the checks of a run. The rules that hold share one line.
@@ -194,13 +228,13 @@ func writeScores(w io.Writer, r *judge.Summary) {
 		share = func(part, all int) string { return fmt.Sprintf("%.1f %%", 100*float64(part)/float64(max(1, all))) }
 	}
 	var t cmdutil.Table
-	t.Row("node", "power", "blocks", "payments undone", "lost for good", "banned by")
+	t.Row("node", "power", "blocks", "payments ever undone", "lost for good", "banned by")
 	for _, s := range r.Scores {
 		name := s.Name
 		if s.Turned != "" {
 			name += " (" + string(s.Turned) + ")"
 		}
-		t.Row(name, share(int(s.Power), 1000), share(s.Blocks, r.Blocks), s.EverUndone, s.Undone, s.Banned)
+		t.Row(name, share(int(s.Power), 1000), share(s.Blocks, r.Blocks), s.EverUndone, s.Lost, s.Banned)
 	}
 	if len(r.Scores) > 0 {
 		fmt.Fprintln(w)
@@ -218,17 +252,19 @@ func writeScores(w io.Writer, r *judge.Summary) {
 // writePartition prints how many payments each side of a partition accepted, and how many of these were undone after
 // the partition healed.
 func writePartition(w io.Writer, p *judge.Partition) {
-	seconds := func(ms int64) string {
-		return (time.Duration(ms) * time.Millisecond).Round(100 * time.Millisecond).String()
-	}
-	fmt.Fprintf(w, "\n%s, from %s to %s\n", p.Text, seconds(p.From), seconds(p.To))
+	fmt.Fprintf(w, "\n%s, from %s to %s\n", p.Text, judge.RoundSeconds(p.From), judge.RoundSeconds(p.To))
 	var t cmdutil.Table
 	t.Row("side", "payments served", "refused", "median answer", "slowest", "in a block", "undone later", "lost for good")
 	for _, s := range p.Sides {
 		t.Row(strings.Join(s.Nodes, " "), s.Served, s.Refused, fmt.Sprintf("%d ms", s.Median),
-			fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Undone)
+			fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Lost)
 	}
 	t.Print(w, "  ")
+	for _, s := range p.Sides {
+		if s.NoCoins {
+			cmdutil.WrapNote(w, "  ", "the side of "+strings.Join(s.Nodes, " ")+" got no test payments, because it had no coins for them")
+		}
+	}
 	t = cmdutil.Table{{"side", "a shop waits for", "served in the cut", "kept waiting", "median wait", "longest", "undone later"}}
 	for _, s := range p.Sides {
 		for _, c := range s.Waits {
@@ -236,7 +272,8 @@ func writePartition(w io.Writer, p *judge.Partition) {
 			if c.Depth > 0 {
 				what = cmdutil.Plural(c.Depth, "confirmation", "confirmations")
 			}
-			t.Row(strings.Join(s.Nodes, " "), what, c.Served, c.Waiting, seconds(c.Median), seconds(c.Longest), c.Undone)
+			t.Row(strings.Join(s.Nodes, " "), what, c.Served, c.Waiting,
+				judge.RoundSeconds(c.Median), judge.RoundSeconds(c.Longest), c.Undone)
 		}
 	}
 	if len(t) > 1 {
@@ -245,6 +282,6 @@ func writePartition(w io.Writer, p *judge.Partition) {
 	}
 	if p.Healed != nil {
 		fmt.Fprintf(w, "  all nodes agreed again %s after the heal; the deepest reorganisation undid %s\n",
-			seconds(*p.Healed), cmdutil.Plural(p.Deepest, "block", "blocks"))
+			judge.RoundSeconds(*p.Healed), cmdutil.Plural(p.Deepest, "block", "blocks"))
 	}
 }

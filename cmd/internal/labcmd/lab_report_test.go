@@ -13,8 +13,8 @@ import (
 func TestSimWritesReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	cmdtest.Run(t, "sim", "run", "partition", "--seeds", "7", "--report", "run.html").Expect(t, cmdutil.ExitOK,
-		"verdict: pass", "payments undone")
-	for _, file := range []string{"run.html", "run.json", "run.csv"} {
+		"verdict: pass", "payments ever undone")
+	for _, file := range []string{"run.html", "run.json", "run.csv", "run-payments.csv"} {
 		if testfile.Text(t, file) == "" {
 			t.Errorf("%s is empty", file)
 		}

@@ -3,6 +3,7 @@ package labcmd
 import (
 	"context"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -135,9 +136,24 @@ func TestLabRunBeginsWithOpeningComment(t *testing.T) {
 func TestSimRunSaysHowToSeeOneOfSeveralRuns(t *testing.T) {
 	simRunText(t, twoNodes, "--seeds", "4..5").Expect(t, cmdutil.ExitOK, "2 pass", "repeat the command with `--seeds 4`")
 	var out strings.Builder
-	writeRuns(&out, &simSummary{Runs: []simRun{{Seed: 4, Verdict: judge.Pass}, {Seed: 5, Verdict: judge.Fail}, {Seed: 6}}}, 4)
+	writeRuns(&out, &simSummary{Runs: []simRun{{Seed: 4, Verdict: judge.Pass}, {Seed: 5, Verdict: judge.Fail}, {Seed: 6}}}, 4, 6)
 	if !strings.Contains(out.String(), "`--seeds 5`") {
 		t.Errorf("the example is not the first run that did not pass:\n%s", &out)
+	}
+}
+
+func TestSimRunLeadsWithVerdictAndTimeToConfirm(t *testing.T) {
+	const early, late = "at 1s ann pays ben 1\n", "at 59s ann pays ben 1\n"
+	for _, c := range []struct{ events, seeds, want string }{
+		{"", "1", `2 simulated nodes, \d+ blocks\n`},
+		{early, "1", `time to confirm: [\d.]+s until 6 deep on all nodes\n2 simulated nodes`},
+		{late, "1", `time to confirm: unknown, because no payment was 6 deep on all nodes\n`},
+		{early + late, "1..2", `time to confirm: .*, the mean of 2 payments; 2 more did not get there before the end\n2 runs: 2 pass`},
+	} {
+		got := simRunText(t, "nodes ann ben\nuntil 60s\n"+c.events, "--seeds", c.seeds)
+		if !regexp.MustCompile(`^verdict: pass\n`+c.want).MatchString(got.Out) || strings.Contains(got.Err, "memory") {
+			t.Errorf("%q:\n%s%s", c.events, got.Out, got.Err)
+		}
 	}
 }
 
@@ -149,7 +165,7 @@ func TestSimRunPrintsOneLineForRulesThatHold(t *testing.T) {
 
 func TestSimRunNamesTestPaymentsAboveTables(t *testing.T) {
 	got := simRunText(t, twoNodes+"at 2s cut ann\nat 6s heal\n", "--seeds", "1")
-	if above, _, found := strings.Cut(got.Out, "payments undone"); !found || !strings.Contains(above, "test payments") {
+	if above, _, found := strings.Cut(got.Out, "payments ever undone"); !found || !strings.Contains(above, "test payments") {
 		t.Errorf("the output is:\n%s%s", got.Out, got.Err)
 	}
 	simRunText(t, twoNodes+"at 2s ann pays ben 1\n", "--seeds", "1").ExpectAbsent(t, "test payments")

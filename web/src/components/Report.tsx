@@ -174,14 +174,14 @@ function Scores({ run }: { run: RunReport }) {
         <Table
           class="scores"
           tabIndex={0}
-          caption="Where all are honest, a node's share of the blocks follows its share of the hash power, give or take luck. A reorganisation undoes payments; most enter a block again, the others are lost for good."
+          caption="Where all are honest, a node's share of the blocks follows its share of the hash power, give or take luck. A reorganisation undoes payments; most enter a block again. A payment is lost for good if the chains of all honest nodes rule it out."
           columns={[
             'node',
             'share of power',
             'share of blocks',
             'found',
             'lasted',
-            'payments undone',
+            'payments ever undone',
             'lost for good',
             'banned by',
           ]}
@@ -203,7 +203,7 @@ function Scores({ run }: { run: RunReport }) {
               <td>{n.found}</td>
               <td>{n.blocks}</td>
               <td>{n.payments_ever_undone}</td>
-              <td>{n.payments_undone}</td>
+              <td>{n.payments_lost}</td>
               <td>{n.banned_by ? plural(n.banned_by, 'node', 'nodes') : 'nobody'}</td>
             </tr>
           ))}
@@ -248,14 +248,17 @@ function PartitionCost({ cut, zero }: { cut: Partition; zero: number }) {
     >
       {cut.sides.map((s) => (
         <tr key={s.nodes.join()}>
-          <th scope="row">{formatList(s.nodes)}</th>
+          <th scope="row">
+            {formatList(s.nodes)}
+            {s.no_test_coins && <small>had no coins for test payments</small>}
+          </th>
           <td>{s.served}</td>
           <td>{s.refused}</td>
           <td>{s.median_answer_ms} ms</td>
           <td>{s.slowest_answer_ms} ms</td>
           <td>{s.confirmed}</td>
           <td>{s.ever_undone}</td>
-          <td>{s.undone}</td>
+          <td>{s.lost}</td>
         </tr>
       ))}
     </Table>
