@@ -11,7 +11,7 @@ import (
 // Axis is a statement of an experiment, and the values that a sweep tries for it.
 type Axis struct {
 	// Name contains the words of the statement, with _ in place of the value. If there is no _, the value follows the
-	// last word.
+	// last word. A colon may follow the _.
 	Name   string
 	Values []string
 
@@ -29,8 +29,9 @@ func ParseAxis(text string) (a Axis, err error) {
 		}
 		a.Values = append(a.Values, v)
 	}
+	_, after := a.wordsAroundValue()
 	switch {
-	case !found || a.Name == "" || strings.Count(" "+a.Name+" ", " _ ") > 1:
+	case !found || a.Name == "" || slices.ContainsFunc(after, isPlaceholder):
 		return a, fmt.Errorf("%q: write a statement and its different values, such as links=50ms,200ms,1s", text)
 	case a.Name == "seed":
 		return a, fmt.Errorf("%q: each run has a seed of its own", text)
@@ -69,10 +70,20 @@ func (a *Axis) valueText(value string) string {
 // wordsAroundValue returns the words of the statement that precede the value, and those that follow it.
 func (a *Axis) wordsAroundValue() (before, after []string) {
 	words := strings.Fields(a.Name)
-	if at := slices.Index(words, "_"); at >= 0 {
+	if at := slices.IndexFunc(words, isPlaceholder); at >= 0 {
 		return words[:at], words[at+1:]
 	}
 	return words, nil
+}
+
+func isPlaceholder(word string) bool { return word == "_" || word == "_:" }
+
+// colon returns the colon that follows the value, as in `expect by _: all agree`, or "" if there is none.
+func (a *Axis) colon() string {
+	if slices.Contains(strings.Fields(a.Name), "_:") {
+		return ":"
+	}
+	return ""
 }
 
 // matchesLine reports whether the given line of an experiment contains the statement, with any value.
@@ -80,8 +91,12 @@ func (a *Axis) matchesLine(line string) bool {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
 	before, after := a.wordsAroundValue()
-	return len(words) >= max(1, len(before)+len(after)) &&
-		slices.Equal(words[:len(before)], before) && slices.Equal(words[len(words)-len(after):], after)
+	if len(words) < max(1, len(before)+len(after)) {
+		return false
+	}
+	end := len(words) - len(after)
+	value := strings.Join(words[len(before):end], " ")
+	return slices.Equal(words[:len(before)], before) && slices.Equal(words[end:], after) && strings.HasSuffix(value, a.colon())
 }
 
 // setValueInText gives the statement a new value in the text of an experiment. If the text does not contain the
@@ -105,7 +120,7 @@ func (a *Axis) setValueInText(text, value string) (changed string, line int, err
 		lines = append(lines, "")
 		line = len(lines)
 	}
-	lines[line-1] = strings.Join(slices.Concat(before, []string{value}, after), " ")
+	lines[line-1] = strings.Join(slices.Concat(before, []string{value + a.colon()}, after), " ")
 	return strings.Join(lines, "\n") + "\n", line, nil
 }
 

@@ -9,7 +9,8 @@ import (
 )
 
 // This file defines the columns of a CSV file. Users keep these files, so later versions must recognise all columns
-// that it names, and must not require others.
+// that it names, and must not require others. A table of an earlier version may have a column of the user with the name
+// of a newer result.
 
 // These two columns follow the settings and precede the results.
 const seedColumn, sourceColumn = "seed", "source"
@@ -69,10 +70,11 @@ var optional = []string{
 	"blocks_withheld", "trials", "undone.Nakamoto", "revenue.theory", "gain.theory",
 }
 
-// isResult reports whether a column contains results of runs, rather than settings or the user's own cells.
-func isResult(name string) bool {
+// isResult reports whether a column in a table of the given version contains results of runs, rather than settings or
+// the user's own cells.
+func isResult(name, version string) bool {
 	name = strings.Replace(name, approximationSuffix, theorySuffix, 1)
-	return slices.Contains(optional, name) ||
+	return slices.Contains(optional, name) || isConfirmationResult(name, version) ||
 		slices.ContainsFunc(required, func(names []string) bool { return slices.Contains(names, name) }) ||
 		isVerdict(name) || strings.HasPrefix(name, "cuts.") || strings.HasPrefix(name, "nodes.") || strings.HasPrefix(name, seriesPrefix)
 }

@@ -52,15 +52,19 @@ var labels = map[string]string{
 	"blocks_withheld":    "blocks that are still withheld at the end",
 	"blocks":             "blocks found",
 	"stale_fraction":     "stale blocks, share of all blocks",
-	"payments_undone":    "payments undone",
+	"payments_undone":    "payments undone and in no block at the end",
 	"payments_planned":   "payments planned",
 	"payments_refused":   "payments refused",
 	"payments_confirmed": "payments in blocks at the end",
+	undecidedColumn:      "payments undecided at the end",
+	ruledOutColumn:       "payments ruled out at the end",
+	pendingColumn:        "payments undecided at the end, and never confirmed",
+	timeColumn:           "mean time until a payment is confirmed on all nodes, s",
 	"deepest_undone":     "deepest reorganisation, blocks",
-	"delay_ms":           "time until a block has reached another node, ms",
-	"median_delay_ms":    "time until a block has reached half of the nodes, ms",
-	"p90_delay_ms":       "time until a block has reached 90 % of the nodes, ms",
-	"slowest_delay_ms":   "time until a block has reached all nodes, ms",
+	"delay_ms":           "mean time for a block to reach another node, ms",
+	"median_delay_ms":    "mean time for a block to reach half of the nodes, ms",
+	"p90_delay_ms":       "mean time for a block to reach 90 % of the nodes, ms",
+	"slowest_delay_ms":   "mean time for a block to reach all nodes, ms",
 	"undone":             "probability that the payment is undone",
 	"fork_probability":   "heights with a fork, share of all heights",
 	"revenue":            "share of the blocks in the best chain",
@@ -75,7 +79,7 @@ func Label(name string) string {
 	if text, found := strings.CutPrefix(name, "checks."); found {
 		return "verdict, share of runs: " + text
 	}
-	return cmp.Or(labels[name], minerLabel(name), name)
+	return cmp.Or(labels[name], minerLabel(name), paymentLabel(name), name)
 }
 
 // labelWithNodes is like Label, but also says which nodes a total of a scenario covers.

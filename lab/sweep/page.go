@@ -131,11 +131,11 @@ func (t *Table) verdictSection(points []PointSummary, name string) Section {
 
 func (t *Table) statisticsSection(points []PointSummary, name string) Section {
 	const none = "–"
-	sources := t.predictionNames(name)
-	s := Section{
-		Label: t.labelWithNodes(name),
-		Rows:  [][]string{slices.Concat(t.Names, []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}, sources)},
+	sources, statistics := t.predictionNames(name), []string{"runs", "mean", "95 % interval", "5 %", "median", "95 %"}
+	if isYesOrNo(name) {
+		statistics = statistics[:3] // each quantile would be 0 or 1
 	}
+	s := Section{Label: t.labelWithNodes(name), Rows: [][]string{slices.Concat(t.Names, statistics, sources)}}
 	note := func(text string) { s.Notes = distinct(append(s.Notes, text)) }
 	for _, p := range points {
 		n, has := p.Numbers[name]
@@ -149,8 +149,9 @@ func (t *Table) statisticsSection(points []PointSummary, name string) Section {
 		} else if n.Runs > 1 {
 			note("An interval is missing if all runs had the same value. Other values may be rare, not impossible.")
 		}
-		row := append(slices.Clone(p.Values), strconv.Itoa(n.Runs), format(n.Mean), interval, format(n.Quantiles[0]),
-			format(n.Quantiles[2]), format(n.Quantiles[4]))
+		q := n.Quantiles
+		cells := []string{strconv.Itoa(n.Runs), format(n.Mean), interval, format(q[0]), format(q[2]), format(q[4])}
+		row := slices.Concat(p.Values, cells[:len(statistics)])
 		for _, source := range sources {
 			if predicted, applies := p.Numbers[name+"."+source]; applies {
 				row = append(row, format(predicted.Mean))
@@ -160,6 +161,9 @@ func (t *Table) statisticsSection(points []PointSummary, name string) Section {
 			}
 		}
 		s.Rows = append(s.Rows, row)
+	}
+	if warning := t.shortRunsNote(name); warning != "" {
+		note(warning)
 	}
 	if slices.Contains(sources, publishedSuffix[1:]) {
 		note("The column " + publishedSuffix[1:] + " is the mean if the blocks that are still withheld at the end were published.")

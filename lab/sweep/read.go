@@ -95,6 +95,9 @@ type file struct {
 // readHeader decides what each column contains.
 func (f *file) readHeader() error {
 	t := f.table
+	if len(f.Rows) > 0 {
+		t.version, _, _ = parseSource(f.Rows[0].Cells[f.source]) // readRows reports a wrong cell
+	}
 	for _, row := range f.Above {
 		t.titles = append(t.titles, row.Cells)
 	}
@@ -104,7 +107,7 @@ func (f *file) readHeader() error {
 		case i == f.seed || i == f.source:
 		case f.isAxisColumn(i):
 			f.settings, t.Names = append(f.settings, i), append(t.Names, title)
-		case !isResult(title):
+		case !isResult(title, t.version):
 			f.added, t.added = append(f.added, i), append(t.added, title)
 		case repeated:
 			return f.Errorf(f.Header, i, "an earlier column has the same title: rename or delete one of them")
@@ -115,7 +118,7 @@ func (f *file) readHeader() error {
 			t.columns[title], f.results = len(f.results), append(f.results, i)
 		}
 	}
-	i := slices.IndexFunc(f.Header.Cells, func(title string) bool { return isResult(strings.ToLower(title)) })
+	i := slices.IndexFunc(f.Header.Cells, func(title string) bool { return isResult(strings.ToLower(title), t.version) })
 	if i > f.source && len(f.results) == 0 {
 		return f.Errorf(f.Header, i, "the titles of results have been changed: restore their lower-case letters")
 	}
@@ -130,7 +133,8 @@ var rowNumbers = []string{"", "X", "...1", "index", "Unnamed: 0"}
 // each point.
 func (f *file) isAxisColumn(column int) bool {
 	title := f.Header.Cells[column]
-	if column > f.seed || slices.Contains(rowNumbers, title) || isResult(title) && title != "blocks" { // blocks is also a statement
+	result := isResult(title, f.table.version) && title != "blocks" // blocks is also a statement
+	if column > f.seed || slices.Contains(rowNumbers, title) || result {
 		return false
 	}
 	firsts := map[string]sheet.Row{} // first row of each point

@@ -183,7 +183,7 @@ func TestReadKeepsResultsIfExcelRoundedTheSeeds(t *testing.T) {
 
 // Read must know every result, or it would take the column for one that the user added.
 func TestReadRecognisesEveryResultColumn(t *testing.T) {
-	texts := []string{small, "nodes 2\nuntil 10s\n"}
+	texts := []string{small, "nodes 2\nuntil 10s\nat 1s node1 pays node2 1 as P\n"}
 	for _, e := range Experiments {
 		texts = append(texts, "experiment "+e.Name+"\n"+map[bool]string{true: "races 5", false: "blocks 5"}[e == &Race])
 	}

@@ -119,7 +119,7 @@ func (t *Table) summariseColumn(rows []*Row, name string) Summary {
 	if isInterval(name) && len(list) > 0 {
 		return pooled(list, rows)
 	}
-	s := summarise(list, false)
+	s := summarise(list, isYesOrNo(name))
 	if trials := t.trialCount(rows, name); trials > 0 && s.Runs > 1 && (s.Low <= 0 || s.High >= 1 || s.Low == s.High) {
 		low, high := wilson(s.Mean, trials) // the event is so rare, or so certain, that the runs do not show its variance
 		s.Low, s.High = min(s.Low, low), max(s.High, high)
@@ -232,7 +232,7 @@ func (t *Table) Shown() (names []string) {
 	if i := slices.IndexFunc(totals, func(name string) bool { return strings.Contains(name, ".") }); i >= 0 {
 		totals = totals[:i]
 	}
-	totals = slices.DeleteFunc(totals, func(name string) bool { return name == "trials" })
+	totals = slices.DeleteFunc(totals, func(name string) bool { return name == "trials" || name == pendingColumn })
 	for _, name := range totals {
 		first := map[string]string{"verdict": string(judge.Pass), "payments_refused": "0", "blocks_withheld": "0"}[name]
 		for _, r := range t.Rows {

@@ -64,6 +64,19 @@ func TestSettingsBecomeScenarioStatements(t *testing.T) {
 	}
 }
 
+func TestSettingReplacesValueBeforeColon(t *testing.T) {
+	const others = "nodes 2\nexpect all agree\nexpect after 5s: all agree\n"
+	for _, set := range []string{"expect by _: all agree=80s", "expect by _ all agree=80s:"} {
+		if got, err := Set(others+"expect by 9s: all agree\n", []string{set}); err != nil || got != others+"expect by 80s: all agree\n" {
+			t.Errorf("%s: %v\n%s", set, err, got)
+		}
+	}
+	got, err := Set(others, []string{"expect _: all agree=always"})
+	if err != nil || !strings.HasSuffix(got, "agree\nexpect always: all agree\n") {
+		t.Errorf("%v\n%s", err, got)
+	}
+}
+
 // Invalid values are rejected before the first run. The error names the statement and an allowed form.
 func TestInvalidSettingsAreRejectedBeforeFirstRun(t *testing.T) {
 	for set, want := range map[string]string{

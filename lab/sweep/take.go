@@ -105,7 +105,7 @@ func (t *Table) addUserColumns(other *Table) (to []int) {
 
 // inR returns the title of a setting as R's read.csv changes it.
 func inR(title string) string {
-	return strings.NewReplacer(" ", ".", "-", ".", "|", ".").Replace(title)
+	return strings.NewReplacer(" ", ".", "-", ".", "|", ".", ":", ".").Replace(title)
 }
 
 func hasNotes(cells []string, to []int) bool {

@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/atomicfile"
+	"cairn/internal/spelling"
 	"cairn/lab/report"
 	"cairn/lab/sweep"
 )
@@ -47,6 +48,9 @@ func (v *sweepView) showFile(env *cmdutil.Env, args []string) error {
 	t, err := readTable(args[0])
 	if err == nil && len(t.Rows) == 0 {
 		err = fmt.Errorf("%s has a header, but no runs", args[0])
+	}
+	if err == nil && slices.ContainsFunc(t.Rows, (*sweep.Row).Finished) {
+		_, err = v.selectedResultNames(t)
 	}
 	if err = cmp.Or(err, v.checkReportWritable()); err != nil {
 		return cmdutil.BadInput(err)
@@ -88,7 +92,11 @@ type sweepResult struct {
 // printAndReportResults prints the results. If the user has asked for a report, printAndReportResults adds them to the
 // page, and writes it.
 func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
-	names, missing := v.selectedResultNames(env, t), len(unfinished(t.Rows))
+	names, unknown := v.selectedResultNames(t)
+	if unknown != nil { // not returned, so that the results of a long sweep are still shown
+		cmdutil.Wrap(env.Err, "", unknown.Error())
+	}
+	missing := len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}
 	page.Version, page.Tables = r.Version, t.Sections(r.Points, names)
 	err := env.Show(r, func(w io.Writer) {
@@ -114,21 +122,37 @@ func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page
 	return v.writeReport(env, page)
 }
 
-// selectedResultNames returns the names of the results that --show selects, which are columns or series. For an unknown
-// name, it prints a message instead of returning an error, so that the results of a long sweep are still shown.
-func (v *sweepView) selectedResultNames(env *cmdutil.Env, t *sweep.Table) (names []string) {
+// selectedResultNames returns the names of the results that --show selects, which are columns or series, or else those
+// that are shown by default. It also returns an error about the first name that is unknown.
+func (v *sweepView) selectedResultNames(t *sweep.Table) (names []string, unknown error) {
 	for name := range strings.SplitSeq(v.numbers, ",") {
 		name = strings.TrimSpace(name)
 		if slices.Contains(t.Numbers(), name) || slices.Contains(t.Selectable(), name) {
 			names = append(names, name)
-		} else if name != "" {
-			fmt.Fprintf(env.Err, "--show: there is no number %q, only %s\n", name, strings.Join(t.Selectable(), ", "))
+		} else if name != "" && unknown == nil {
+			unknown = fmt.Errorf("--show: there is no number %q: %s", name, suggestResults(t, name))
 		}
 	}
 	if len(names) == 0 {
-		return t.Shown()
+		return t.Shown(), unknown
 	}
-	return names
+	return names, unknown
+}
+
+// suggestResults names a few results whose names are similar to an unknown one.
+func suggestResults(t *sweep.Table, unknown string) string {
+	const most = 4
+	unknown = strings.ToLower(unknown)
+	distance := func(name string) int { return spelling.Distance(unknown, strings.ToLower(name)) }
+	similar := slices.DeleteFunc(t.Selectable(), func(name string) bool {
+		return distance(name) > max(1, len(unknown)/4) && !strings.Contains(strings.ToLower(name), unknown)
+	})
+	slices.SortStableFunc(similar, func(a, b string) int { return cmp.Compare(distance(a), distance(b)) })
+	if len(similar) > 0 {
+		return "did you mean " + strings.Join(similar[:min(most, len(similar))], " or ") + "?"
+	}
+	usual := t.Shown()
+	return "write the title of a column" + cmdutil.Unless(len(usual) == 0, ", such as "+strings.Join(usual[:min(most, len(usual))], ", "))
 }
 
 // writeReport writes an HTML file with all tables and figures. It also writes each figure to an SVG file.

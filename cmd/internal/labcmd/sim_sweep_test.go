@@ -106,6 +106,24 @@ func TestSweepWritesReport(t *testing.T) {
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitUsage, "holds other data")
 }
 
+// The results of a sweep may have taken hours, so only `sim show` refuses to show any.
+func TestShowNamesSimilarColumnsForUnknownOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testfile.Write(t, "a.scenario", twoNodes+"at 1s ann pays ben 1 as P\n")
+	cmdtest.Run(t, "sim", "sweep", "a.scenario", "--seeds", "1..2", "--csv", "t.csv", "--show", "blcoks").Expect(t, cmdutil.ExitOK,
+		"did you mean blocks?", "blocks found")
+	for name, says := range map[string]string{
+		"stale_fration":  "did you mean stale_fraction",
+		"blocks,cheated": "did you mean payments.P.cheated?",
+		"typo":           "write the title of a column, such as blocks",
+	} {
+		got := cmdtest.Run(t, "sim", "show", "t.csv", "--show", name)
+		if got.Code != cmdutil.ExitUsage || got.Out != "" || !strings.Contains(got.Err, says) || len(got.Err) > 200 {
+			t.Errorf("%s: exit code %d: %s%s", name, got.Code, got.Out, got.Err)
+		}
+	}
+}
+
 // A run of a sweep can be repeated on its own, with the setting and seed from the CSV file.
 func TestSweepRunIsReproducible(t *testing.T) {
 	table := filepath.Join(t.TempDir(), "t.csv")
