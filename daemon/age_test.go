@@ -66,7 +66,6 @@ func TestFullReorgLogKeepsNewestRecordsAcrossRestart(t *testing.T) {
 		a.submitBlock(b)
 		a.invalidate(b.ID())
 		undone = append(undone, b.ID())
-		until(t, "the reorganisation is being saved", func() bool { return a.moves() == i+1 })
 	}
 	records := a.restart().Node.ReorgRecords()
 	if len(records) != kept {

@@ -14,6 +14,7 @@ const newsDelay = 20 * time.Millisecond // how long to wait for further events, 
 
 // publishEvents sends the node's events to all clients of /events, and to the parts that record them.
 func (d *Daemon) publishEvents() {
+	defer d.loop.DoAfterStop(func(t eventloop.Turn) { d.reorgs.Write(d.reorgs.Collect(t)) }) // those of the last newsDelay
 	for chansync.Await(d.life, d.eventsPending, newsDelay) {
 		var list []rpc.Event
 		var more bool

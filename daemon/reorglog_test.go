@@ -52,7 +52,6 @@ func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 		if b.branch(lost[1]).Connected {
 			t.Error("a branch that never was b's chain is reported as connected")
 		}
-		until(t, "the reorganisation is being saved", func() bool { return a.moves() == 1 }) // Close waits for the write
 		a.generate(1)
 		again := a.restart()
 		if !again.branch(lost[1]).Connected {
