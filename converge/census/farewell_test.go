@@ -123,6 +123,17 @@ func TestFarewellCountsOnlyWhileItsChainCanWin(t *testing.T) {
 	}
 }
 
+func TestUpdateEstimatesNoWorkThatAClaimStates(t *testing.T) {
+	o := newObserver("self")
+	o.hear("ann", 1)
+	claim := claimAt("ann", 2, o.now+1)
+	claim.Work = chain.NewWork(77)
+	o.receive(heard(claim))
+	if got := o.member("ann").Work; got != claim.Work {
+		t.Errorf("the work is %v", got)
+	}
+}
+
 // Version 0.28.0 has marked the farewells that counted, and has saved no work for them.
 func TestRestoreKeepsFarewellThatWasSavedAsUnfetched(t *testing.T) {
 	c := newFarewellCase()
