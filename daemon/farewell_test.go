@@ -193,7 +193,7 @@ func TestFarewellJustAfterABlockDelaysNoWait(t *testing.T) {
 }
 
 // Ann and bob have mined slowly at home, so their chain is higher than that of the class, but lighter. Ann hands bob's
-// farewell over, and nobody else ever gets its blocks:
+// farewell over, and cat never gets its headers:
 //
 //	ann ── teacher ── cat
 func TestFarewellWithYesterdaysLighterChainDelaysNoWait(t *testing.T) {
@@ -216,6 +216,7 @@ func TestFarewellWithYesterdaysLighterChainDelaysNoWait(t *testing.T) {
 		teacher := v.joinAs("teacher")
 		v.joinAs("cat", teacher)
 		teacher.generate(8)
+		time.Sleep(15 * time.Second) // on a new connection, cat would also fetch the teacher's side branches
 		ann = ann.restart()
 		v.nodes = append(v.nodes, ann)
 		ann.connect(teacher)
