@@ -30,6 +30,9 @@ func main() {
 	}
 }
 
+// slowSeconds is the elapsed time from which a test may be listed among the slowest.
+const slowSeconds = 2
+
 type options struct{ strict, verbose bool }
 
 // An event is a line of go test -json: see go doc test2json.
@@ -50,7 +53,7 @@ type printer struct {
 	out      io.Writer
 	held     map[string][]event // by package
 	lacks    map[testID]string  // the facility that a test has reported as missing
-	passed   []event
+	slow     []event
 	unlisted []string // tests that have skipped themselves without a listed reason
 }
 
@@ -102,8 +105,8 @@ func (p *printer) endTest(e event) {
 	if isUnlisted {
 		p.unlisted = append(p.unlisted, e.Package+" "+e.Test)
 	}
-	if e.Action == "pass" && !strings.Contains(e.Test, "/") {
-		p.passed = append(p.passed, e)
+	if e.Action == "pass" && e.Elapsed >= slowSeconds && !strings.Contains(e.Test, "/") {
+		p.slow = append(p.slow, e)
 	}
 	p.held[e.Package] = slices.DeleteFunc(p.held[e.Package], func(line event) bool {
 		if line.Test == e.Test && (isUnlisted || e.Action == "fail") {
@@ -130,9 +133,12 @@ func (p *printer) endPackage(e event) {
 }
 
 func (p *printer) printSlowest() {
-	slices.SortStableFunc(p.passed, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	if len(p.slow) == 0 {
+		return
+	}
+	slices.SortStableFunc(p.slow, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
 	fmt.Fprintln(p.out, "\nthe slowest tests, by elapsed time:")
-	for _, e := range p.passed[:min(len(p.passed), 10)] {
+	for _, e := range p.slow[:min(len(p.slow), 10)] {
 		fmt.Fprintf(p.out, "%6.1f s  %s %s\n", e.Elapsed, e.Package, e.Test)
 	}
 }

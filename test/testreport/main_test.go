@@ -33,7 +33,6 @@ FAIL b
 
 the slowest tests, by elapsed time:
    2.5 s  b TestSlow
-   0.1 s  a TestQuick
 `
 	var got strings.Builder
 	if err := report(strings.NewReader(events), &got, options{}); err != nil || got.String() != want {
