@@ -110,6 +110,13 @@ func TestShortTestsCoverEachUnitPackageWithOnlyGo(t *testing.T) {
 	}
 }
 
+func TestCheckCoversEachUnitPackageOnce(t *testing.T) {
+	want := slices.DeleteFunc(slices.Clone(somePackages), func(name string) bool { return name == "cairn/test/lab" })
+	if got := newTreeForSteps(t).testedPackages(somePackages, "check-unit"); !slices.Equal(got, want) {
+		t.Errorf("make check-unit tests %v, want %v", got, want)
+	}
+}
+
 func TestPortableTestsCoverEachPackageWithOnlyGo(t *testing.T) {
 	if got := newTreeForSteps(t).testedPackages(somePackages, "test-portable"); !slices.Equal(got, somePackages) {
 		t.Errorf("make test-portable tests %v, want %v", got, somePackages)
