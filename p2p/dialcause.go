@@ -38,8 +38,8 @@ func (e *dialError) Error() string {
 
 func (e *dialError) Unwrap() []error { return []error{ErrUnreached, e.err} }
 
-// causeOf returns the likely cause of a failed dial, or "" if it is unknown.
-func causeOf(err error) string {
+// LikelyCause returns the likely cause of a failed dial, or "" if it is unknown.
+func LikelyCause(err error) string {
 	if failed, ok := errors.AsType[*dialError](err); ok {
 		return failed.cause
 	}

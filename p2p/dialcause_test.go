@@ -37,10 +37,10 @@ func TestDialErrorIsMappedToLikelyCause(t *testing.T) {
 // Only the failure of a dial says something about the way to the other computer.
 func TestOnlyDialErrorsGetConnectivityExplanation(t *testing.T) {
 	addr := ma.StringCast("/ip4/127.0.0.1/tcp/1")
-	if err := explainDial(addr, errStranger); !errors.Is(err, ErrUnreached) || !errors.Is(err, errStranger) || causeOf(err) != "" {
+	if err := explainDial(addr, errStranger); !errors.Is(err, ErrUnreached) || !errors.Is(err, errStranger) || LikelyCause(err) != "" {
 		t.Errorf("%v", err)
 	}
-	if causeOf(nil) != "" || causeOf(errStranger) != "" {
+	if LikelyCause(nil) != "" || LikelyCause(errStranger) != "" {
 		t.Error("a cause was named for another error")
 	}
 }
@@ -55,7 +55,7 @@ func TestFetchPeerIDTellsAnotherProtocolFromAClosedConnection(t *testing.T) {
 		addr := ma.StringCast(multiaddrOf(server.Listener.Addr().String()))
 		_, err := fetchPeerID(t.Context(), addr)
 		server.Close()
-		if got := causeOf(explainDial(addr, err)); err == nil || got != want {
+		if got := LikelyCause(explainDial(addr, err)); err == nil || got != want {
 			t.Errorf("error %v has the cause %q, want %q", err, got, want)
 		}
 	}
@@ -63,7 +63,7 @@ func TestFetchPeerIDTellsAnotherProtocolFromAClosedConnection(t *testing.T) {
 
 func TestExplainDialNamesAnUnknownHost(t *testing.T) {
 	err := &net.OpError{Op: "dial", Err: &net.DNSError{Name: "typo.invalid", IsNotFound: true}}
-	if got := causeOf(explainDial(ma.StringCast("/dns/typo.invalid/tcp/1"), err)); got != causeNoHost {
+	if got := LikelyCause(explainDial(ma.StringCast("/dns/typo.invalid/tcp/1"), err)); got != causeNoHost {
 		t.Errorf("the cause is %q", got)
 	}
 }

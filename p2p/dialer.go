@@ -342,7 +342,7 @@ func (d *dialer) dialTarget(t target) {
 		}
 		now.dialing = false
 		now.failed = err != nil
-		now.unreached = causeOf(err)
+		now.unreached = LikelyCause(err)
 		if err != nil && now.fullAt.Before(began) {
 			now.fullAt = time.Time{}
 		}

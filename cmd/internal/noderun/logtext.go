@@ -55,6 +55,11 @@ func abbreviate(a slog.Attr) slog.Attr {
 		if name := nodename.Shown(text); name != "" {
 			return slog.String("name", name)
 		}
+	case "error":
+		err, _ := a.Value.Any().(error)
+		if cause := p2p.LikelyCause(err); cause != "" { // the rest repeats the address, and lists libp2p's attempts
+			return slog.String("cause", cause)
+		}
 	case "from":
 		return slog.String(a.Key, shortPeer(text))
 	case "peer", "rpc": // an id, or the addresses of this node

@@ -3,11 +3,14 @@ package noderun
 import (
 	"errors"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"cairn/chain"
+	"cairn/p2p"
 )
 
 const (
@@ -40,6 +43,22 @@ func TestTextHandlerWritesOneReadableLine(t *testing.T) {
 		err := NewTextHandler(&out, slog.LevelDebug).Handle(t.Context(), r)
 		if want := "2027-01-09 15:48:16 " + c.want + "\n"; err != nil || out.String() != want {
 			t.Errorf("got %q, %v; want %q", out.String(), err, want)
+		}
+	}
+}
+
+func TestTextHandlerShowsOnlyTheCauseOfAFailedDial(t *testing.T) {
+	other := httptest.NewServer(http.NotFoundHandler())
+	defer other.Close()
+	_, _, err := p2p.FetchNetwork(t.Context(), other.Listener.Addr().String())
+	var out strings.Builder
+	log := slog.New(NewTextHandler(&out, slog.LevelDebug))
+	log.Info("short", "error", err)
+	log.Debug("whole", "error", err)
+	log.Info("other", "error", errors.New("broken"))
+	for _, want := range []string{`short cause="a program answers there`, `whole error="/ip4/127.0.0.1/tcp/`, "other error=broken\n"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the log lacks %q:\n%s", want, out.String())
 		}
 	}
 }
