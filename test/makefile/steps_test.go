@@ -20,7 +20,7 @@ import (
 func newTreeForSteps(t *testing.T) tree {
 	t.Helper()
 	w := newTree(t)
-	w.provide("cat", "grep", "mktemp", "tee")
+	w.provide("cat", "grep", "mktemp", "tail", "tee")
 	w.write(filepath.Join(w.path, "nice"), "#!/bin/sh\nshift 2\nexec \"$@\"\n") // the real one would let other tests starve the steps
 	return w
 }
@@ -50,6 +50,15 @@ func checkStepsContinue(t *testing.T, option string) {
 				t.Errorf("failing step %s: want the output of %s, and the result %s\n%s", failing, step, result, out)
 			}
 		}
+	}
+}
+
+func TestStepsContinueAfterKilledStep(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.write(filepath.Join(w.dir, "Makefile"), "killed:\n\t@kill -KILL $$PPID\nlast:\n")
+	out, err := w.run("tools/scripts/steps.sh", "killed", "last")
+	if err == nil || !regexp.MustCompile(`(?m)^killed +FAILED .*\nlast +ok `).MatchString(out) {
+		t.Errorf("the result is %v\n%s", err, out)
 	}
 }
 

@@ -15,7 +15,7 @@ run() {
 		result=ok
 		# Without the subshell, the CPU time would include that of a background job that ends meanwhile.
 		(time make "$target" 2>&3 3>&-) 3>&2 2>"$work/$target.time" || result=FAILED
-		read -r wall user system <"$work/$target.time"
+		read -r wall user system < <(tail -n 1 "$work/$target.time") # the shell's report of a signal may precede that line
 		printf '%-16s %-6s %5d s %5d s\n' "$target" $result "$wall" $((user + system)) | tee -a "$work/table"
 	done
 }
