@@ -32,8 +32,37 @@ func (nb nodeBackend) limitedTimeline(cursor string, most int) (rpc.Timeline, er
 	if t.Whole && t.Omitted == 0 { // otherwise newer payments fill the list
 		t.Earlier = newestAndOwn(append(nb.earlierTxs(t.Blocks), nb.restoredTxs(t.Txs)...), most)
 		t.Undone = newestAndOwn(nb.undoneTxs(&t), most)
+		nb.backdateTxs(t.Earlier, t.Undone)
 	}
 	return t, err
+}
+
+// backdateTxs lowers the time of each payment to the timestamp of the first block on any branch that contains it. That
+// is the best estimate of its arrival, which is not stored. If the store cannot be read, the times stay as they are.
+func (nb nodeBackend) backdateTxs(lists ...[]rpc.TimelineTx) {
+	now, err := nb.d.cfg.Store.Reader()
+	if err != nil {
+		return
+	}
+	defer now.Close()
+	for _, txs := range lists {
+		for i := range txs {
+			txs[i].Seen = min(txs[i].Seen, firstBlockTime(now, txs[i].ID))
+		}
+	}
+}
+
+// firstBlockTime returns the lowest timestamp of the readable blocks that contain a payment, in milliseconds, or
+// math.MaxInt64 if there are none.
+func firstBlockTime(now *store.Reader, tx chain.Hash) int64 {
+	first := int64(math.MaxInt64)
+	blocks, _ := now.TxBlocks(tx)
+	for _, id := range blocks {
+		if e, err := now.Entry(id); err == nil {
+			first = min(first, int64(e.Header.Time)*1000)
+		}
+	}
+	return first
 }
 
 // earlierTxs returns the newest payments in those of the blocks that were stored before the node started, and are on

@@ -106,13 +106,20 @@ func TestLimitedTimelineListsUndonePaymentsAfterRestart(t *testing.T) {
 	a.submit(kept) // returns to the mempool
 	b.submit(rival)
 	a.generate(1)
+	mined := int64(a.tip().Time) * 1000
 	b.generate(2)
 	b.online(true)
 	until(t, "the double spend is reported", func() bool { return len(a.limitedTimeline("", 8).Conflicts) > 0 })
 	if got := a.limitedTimeline("", 8).Undone; len(got) > 0 {
 		t.Errorf("before the restart: %+v", got)
 	}
-	if got := a.restart().limitedTimeline("", 8).Undone; len(got) != 1 || got[0].ID != undone.ID() {
-		t.Errorf("after the restart: %+v, want only %v", got, undone.ID())
+	got := a.restart().limitedTimeline("", 8)
+	if len(got.Undone) != 1 || got.Undone[0].ID != undone.ID() {
+		t.Errorf("after the restart: %+v, want only %v", got.Undone, undone.ID())
+	}
+	for _, tx := range slices.Concat(got.Earlier, got.Undone) {
+		if tx.ID != rival.ID() && tx.Seen > mined {
+			t.Errorf("%v has the time %d, but was in a block at %d", tx.ID, tx.Seen, mined)
+		}
 	}
 }

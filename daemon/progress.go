@@ -14,6 +14,7 @@ import (
 type progressWatch struct {
 	tip       chain.State
 	tipSince  chain.Time
+	tipFound  chain.Time   // like tipSince, but the timestamp of a mined tip from before the start
 	arrivals  []chain.Time // when the last blocks were first observed, oldest first
 	syncSince chain.Time   // 0 if the node is not downloading a branch with more work
 	lagging   map[node.Peer]laggard
@@ -99,6 +100,10 @@ func (w *progressWatch) observeTip(now chain.Time, tip chain.State) {
 			w.arrivals = append(w.arrivals, now)
 		}
 		w.arrivals = w.arrivals[max(len(w.arrivals)-stall.MaxPassed, 0):]
+	}
+	w.tipFound = now
+	if w.tipSince == 0 && tip.Height > 0 { // the genesis block may be years older than its network
+		w.tipFound = min(now, chain.Time(tip.Time)*1000)
 	}
 	w.tip, w.tipSince = tip, now
 }

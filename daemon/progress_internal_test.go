@@ -88,6 +88,27 @@ func TestProgressWatchTimesBlocksAndDownloads(t *testing.T) {
 	}
 }
 
+func TestProgressWatchDatesAStoredTipByItsTimestamp(t *testing.T) {
+	const start = 200_000
+	for name, c := range map[string]struct {
+		tips []chain.State
+		want chain.Time
+	}{
+		"a stored tip":         {[]chain.State{{ID: chain.Hash{1}, Height: 5, Time: 80}}, 80_000},
+		"a tip in the future":  {[]chain.State{{ID: chain.Hash{1}, Height: 5, Time: 900}}, start},
+		"the genesis block":    {[]chain.State{{ID: chain.Hash{1}, Time: 80}}, start},
+		"a tip that came late": {[]chain.State{{ID: chain.Hash{1}, Height: 5, Time: 80}, {ID: chain.Hash{2}, Height: 6, Time: 90}}, start},
+	} {
+		var w progressWatch
+		for _, tip := range c.tips {
+			w.observeTip(start, tip)
+		}
+		if w.tipFound != c.want || w.tipSince != start {
+			t.Errorf("%s: found at %d, want %d; followed since %d", name, w.tipFound, c.want, w.tipSince)
+		}
+	}
+}
+
 func TestProgressWatchLetsNewSettingsSettle(t *testing.T) {
 	var w progressWatch
 	for _, step := range []struct {

@@ -42,8 +42,8 @@ type Timeline struct {
 	// transactions from before the node's start, in the best chain's latest blocks and then in the mempool; only with the
 	// parameter txs, which limits them too, and if whole is true
 	Earlier []TimelineTx `json:"earlier,omitempty"`
-	// other transactions of blocks that a reorganisation has undone before the node's start, with the time of that
-	// reorganisation; the conditions and the limit are those of earlier
+	// other transactions of blocks that a reorganisation has undone before the node's start, with the time of their first
+	// block; the conditions and the limit are those of earlier
 	Undone []TimelineTx `json:"undone,omitempty"`
 	// how the nodes' latest tips are related to this node's, where the blocks between them may be missing
 	Lineages []Lineage `json:"lineages,omitempty"`

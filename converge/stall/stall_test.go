@@ -79,6 +79,7 @@ func joins(name string, rate uint64) change { return func(w *world) { w.add(name
 func mines(name string, rate uint64) change { return func(w *world) { w.peer(name).Rate = &rate } }
 func hidesRate(name string) change          { return func(w *world) { w.peer(name).Rate = nil } }
 func named(name string) change              { return func(w *world) { w.Peers[0].Name = name } }
+func tipAge(seconds int64) change           { return func(w *world) { w.TipAge = seconds } }
 func idle(seconds int64) change             { return func(w *world) { w.Idle = seconds } }
 func miner(m Miner) change                  { return func(w *world) { w.Miner = m } }
 func work(hashes float64) change            { return func(w *world) { w.BlockWork = hashes } }
@@ -260,6 +261,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 	off, lateBlock := miner(Miner{Limit: 1e6}), func(w *world) { w.LastGap = 10 }
 	checkCauses(t, []causeCase{
 		{"nobody mines", []change{nobodyMines, idle(10)}, NoMiner, "no block for 10 s, because no node mines", start},
+		{"restarted with an old tip", []change{nobodyMines, idle(10), tipAge(120)}, NoMiner, "no block for 2 min, because", start},
 		{"nobody mines, at a timeout", []change{nobodyMines, paidAt(0), timedOut}, NoMiner, "no node mines", start},
 		{"unknown rate", []change{off, hidesRate("ben"), idle(30)}, NoMiner, "no node is known to mine", start},
 		{"unknown rate, at a timeout", []change{off, hidesRate("ben"), paidAt(0), idle(10), timedOut}, NoMiner, "is known to mine", start},

@@ -133,7 +133,7 @@ var varying = strings.Fields(`
 	listen port cursor mnemonic
 	heap goroutines lock_wait longest_step due
 	time timemillis curtime coinbasetxn at now moves seconds uptime age seen since_seen reached expires idle waited passed last_gap
-	rates_age`)
+	rates_age tip_age`)
 
 // newValue matches ids and addresses, which differ between runs if a script creates them.
 var newValue = regexp.MustCompile(`[0-9a-f]{64}|rcrn1\w+`)
