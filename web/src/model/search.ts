@@ -7,6 +7,7 @@ import { below, contains } from './ancestry'
 import { inquire } from './knowledge'
 import type { Store } from './store'
 import type { Peer, Timeline } from './timeline'
+import { addressesOf, addressTail } from './transaction'
 
 export interface Match {
   kind: 'payment' | 'block' | 'address'
@@ -27,6 +28,7 @@ const heightPattern = /^\d{1,7}$/ // such a number is only a height, because it 
 const namePattern = /^[A-Z][A-Z0-9]{0,15}$/i // of a payment; an address is longer
 const searchedNames = 2000 // number of the newest payments that are searched for a name
 const searchedDepth = 20_000 // in blocks
+const searchedBodies = 20_000 // number of transactions that are searched for a shortened address
 const searchedPage = 200 // number of blocks or payments that are requested at a time
 
 /** Finds a node by its cleaned name, ignoring case. */
@@ -56,7 +58,19 @@ function idPattern(text: string): RegExp | undefined {
   return new RegExp(mark ? `^${first}.*${last}$` : `^${first}|${first}$`)
 }
 
-/** Finds a height, a full or shortened ID, a payment's name or an address. It gives up once `signal` is aborted. */
+/**
+ * Returns the pattern of the addresses that a text such as "dcrn1qab3x…" or "…k7m2p" stands for. A text that could be an
+ * ID counts only if it has the length with which the page names an address, because this search is slow.
+ */
+function addressPattern(text: string): RegExp | undefined {
+  const form = /^(?:([a-z]+1)([a-z0-9]{0,20}))?(?:…([a-z0-9]*))?$/
+  const [, prefix = '', first = '', last = ''] = form.exec(text.toLowerCase()) ?? []
+  if (first.length + last.length < addressTail) return undefined
+  if (idPattern(text) && last.length !== addressTail) return undefined
+  return new RegExp(`^${prefix}${first}.*${last}$`)
+}
+
+/** Finds a height, a payment's name, or a full or shortened ID or address. It gives up once `signal` is aborted. */
 export async function search(store: Store, text: string, signal?: AbortSignal): Promise<SearchResult> {
   const lookup = new Lookup(store)
   const matches = await lookup.find(text, signal)
@@ -77,7 +91,10 @@ class Lookup {
     const pattern = idPattern(text)
     const matches = pattern ? await this.findShortId(pattern, signal) : []
     if (matches.length === 0 && namePattern.test(text)) matches.push(...(await this.findName(text.toUpperCase())))
-    if (pattern || matches.length > 0) return matches
+    if (matches.length > 0) return matches
+    const address = this.store.source.real && addressPattern(text) // only real nodes have pages of addresses
+    if (address) return this.findShortAddress(address, signal)
+    if (pattern) return []
     return (await this.ask('getaddresshistory', text, 1)) ? [{ kind: 'address', id: text }] : []
   }
 
@@ -127,6 +144,29 @@ class Lookup {
       if (found.length > 0 || this.failure || signal?.aborted) return found
     }
     return []
+  }
+
+  private async findShortAddress(pattern: RegExp, signal?: AbortSignal): Promise<Match[]> {
+    for await (const addresses of this.searchedAddresses()) {
+      const found = [...new Set(addresses.filter((address) => pattern.test(address)))]
+      if (found.length > 0 || this.failure || signal?.aborted) return found.map((id) => ({ kind: 'address', id }))
+    }
+    return []
+  }
+
+  /** Yields the addresses that have a label, and then those in the transactions of searchedIds. */
+  private async *searchedAddresses(): AsyncGenerator<string[]> {
+    yield [...this.store.timeline.labels.keys()]
+    const searched = new Set<string>()
+    for await (const { payment } of this.searchedIds()) {
+      const ids = [...new Set(payment)].filter((id) => !searched.has(id))
+      do {
+        const page = ids.splice(-searchedPage)
+        yield (await this.askEach<Tx>(page.map((id) => ['getrawtransaction', id, 1]))).flatMap(addressesOf)
+        for (const id of page) searched.add(id)
+        if (searched.size >= searchedBodies) return
+      } while (ids.length > 0)
+    }
   }
 
   /**

@@ -21,6 +21,15 @@ export const summarizeTx = (tx: Tx): TxSummary => ({
   memo: tx.memo_text ?? '',
 })
 
+/** Returns the addresses of a transaction's inputs and outputs. */
+export function addressesOf(tx: Tx): string[] {
+  const { from, to } = summarizeTx(tx)
+  return [...from, ...to.map((o) => o.address)]
+}
+
+/** The number of last characters by which an address without a label is named. */
+export const addressTail = 5
+
 /** Returns the number in a memo that is a generated name such as "P1", or else 0. */
 export const nameNumber = (memo: string): number => Number(/^P(\d+)$/.exec(memo)?.[1] ?? 0)
 
@@ -36,8 +45,7 @@ export const classmateOf = (tx: Tx, address: string): string | undefined =>
 
 /** Adds the labels that a node has sent with a transaction. A classmate's name lasts only while the node sends it. */
 export function learnLabels(tx: Tx, labels: Map<string, string>): void {
-  const { from, to } = summarizeTx(tx)
-  for (const address of [...from, ...to.map((o) => o.address)]) {
+  for (const address of addressesOf(tx)) {
     if (isPeerName(labels.get(address) ?? '')) labels.delete(address)
     const classmate = classmateOf(tx, address)
     if (classmate && !labels.has(address)) labels.set(address, classmate)
@@ -52,7 +60,7 @@ export function learnLabels(tx: Tx, labels: Map<string, string>): void {
  * to ask, so this repeats transferOf of package rpc. Both must pass the cases in that package's testdata.
  */
 export function transferOf(summary: TxSummary, labels: Map<string, string>): RpcTransfer {
-  const name = (address: string) => labels.get(address) ?? '…' + address.slice(-5)
+  const name = (address: string) => labels.get(address) ?? '…' + address.slice(-addressTail)
   const from = summary.from.length ? name(summary.from.find((a) => labels.has(a)) ?? summary.from[0]) : ''
   const { paid, atmost } = paidOutputs(summary, labels, from)
   return {

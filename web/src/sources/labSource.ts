@@ -4,7 +4,15 @@ import { isStopped, linkPairs, ownNodes, reachableSince, wipesAll } from '../mod
 import type { LabGuest, LabNetwork } from './goTypes'
 import { guestTimeline, withGuests } from './guests'
 import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
-import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
+import {
+  clockOffset,
+  connections,
+  firstSuccess,
+  mergeConvergence,
+  mergeDepths,
+  TimelineMerger,
+  type NodeTimeline,
+} from './merge'
 import type { Status, TimelineUpdate } from './rpcTypes'
 import {
   hasFailed,
@@ -20,7 +28,6 @@ import {
 } from './source'
 
 const silenceTimeout = 5000 // a node counts as silent after this many ms without a response
-const clockTolerance = 500 // smaller clock differences (in ms) are ignored
 const maxFaultChanges = 400
 const maxTimelineTxs = 16_384 // the highest limit that gettimeline accepts
 const pollInterval = 500 // in ms
@@ -93,6 +100,7 @@ export class LabSource implements Source {
     const rank = (n: NetworkNode) => (this.isSilent(n.name) ? 2 : n.peer === this.viewpoint ? 0 : 1)
     const up = nodes.filter((n) => !isStopped(faults, n.name)).sort((a, b) => rank(a) - rank(b))
     const isForAll = ([method]: RpcCall) => method === 'gettimeline' || method in broadcastMerges
+    const asked = this.now()
     const answers = await this.send(
       up.map((n, i) => [n.name, calls.map((c) => (i === 0 || isForAll(c) ? this.forNode(n.name, c) : undefined))]),
     )
@@ -105,7 +113,7 @@ export class LabSource implements Source {
       const replied = up.filter((n) => answerOf(n) !== undefined)
       const result =
         method === 'gettimeline'
-          ? this.merge(answersTo(method), answersTo('getstatus'))
+          ? this.merge(answersTo(method), answersTo('getstatus'), asked)
           : (broadcastMerges[method] ?? firstSuccess)(replied.map(answerOf), replied)
       const answered = replied.filter((n) => !hasFailed(answerOf(n))).map((n) => n.name)
       const missing = isForAll(call) ? nodes.map((n) => n.name).filter((name) => !answered.includes(name)) : []
@@ -197,7 +205,8 @@ export class LabSource implements Source {
     return cursor ? ['gettimeline', cursor] : ['gettimeline', '', maxTimelineTxs]
   }
 
-  private merge(answers: Map<string, unknown>, statuses: Map<string, unknown>): TimelineUpdate {
+  /** Merges the answers that have just arrived. Their calls were sent at the time `asked`. */
+  private merge(answers: Map<string, unknown>, statuses: Map<string, unknown>, asked: number): TimelineUpdate {
     const now = this.now()
     const { nodes, faults } = this.network!
     const parts = nodes.map(({ name, peer }): NodeTimeline => {
@@ -209,9 +218,9 @@ export class LabSource implements Source {
         this.cursors.set(name, timeline.cursor)
         this.unanswered.delete(name)
       } else if (!this.unanswered.has(name)) this.unanswered.set(name, now)
-      const ahead = timeline ? timeline.now - now : 0
+      const ahead = timeline ? clockOffset(timeline.now, asked, now, faults.skew_ms[name]) : 0
       const silent = isStopped(faults, name) || this.isSilent(name)
-      return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
+      return { id: peer, name, timeline, silent, ahead }
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
     this.updateConnections(parts, now)

@@ -20,6 +20,10 @@ interface LastTip {
   heard: number // time of the node's latest response, in ms
 }
 
+/** The tip that a node's peers have last heard from it. */
+type HeardTip = Pick<TimelineUpdate['nodes'][0], 'tip' | 'height'>
+
+const clockTolerance = 500 // smaller clock differences (in ms) are ignored
 const maxArrivals = 2000 // number of blocks and payments whose arrival times are kept
 const maxKnownIds = 40_000 // number of block and payment IDs kept for deduplication
 
@@ -30,6 +34,7 @@ export class TimelineMerger {
   private numbers = new Map<string, number>() // maps a block ID to its number in the merged timeline
   private txs = new Set<string>()
   private lastTips = new Map<string, LastTip>() // by peer ID
+  private heardTips = new Map<string, HeardTip>() // by peer ID
   private local = new Map<string, Map<number, number>>() // per node: maps its block numbers to the merged ones
   // Maps a block or payment ID to its arrival time (ms) at each node.
   private arrivalTimes = new Map<string, Map<string, number>>()
@@ -120,11 +125,17 @@ export class TimelineMerger {
     return t
   }
 
-  /** Returns the tip that the first answering node has last heard from a node that has never answered the page. */
-  private heardTip({ id, timeline }: NodeTimeline, parts: NodeTimeline[]): { tip?: string; height?: number } {
-    if (timeline || this.local.has(id)) return {}
-    const heard = parts.find((p) => p.timeline)?.timeline?.nodes.find((n) => n.id === id)
-    return { tip: heard?.tip, height: heard?.height }
+  /**
+   * Returns the highest tip that any node has heard from one that has never answered the page. It is kept, because the
+   * nodes that have heard it may stop too.
+   */
+  private heardTip({ id }: NodeTimeline, parts: NodeTimeline[]): HeardTip {
+    if (this.local.has(id)) return {}
+    const reports = parts.flatMap((p) => p.timeline?.nodes.filter((n) => n.id === id && n.tip) ?? [])
+    const known = [...reports, this.heardTips.get(id) ?? {}]
+    const [{ tip, height }] = known.sort((a, b) => (b.height ?? 0) - (a.height ?? 0))
+    this.heardTips.set(id, { tip, height })
+    return { tip, height }
   }
 
   /** Adds each new block once, with its earliest arrival time, parents before children. */
@@ -190,6 +201,16 @@ export class TimelineMerger {
     else if (p.timeline && s.tip < 0) move(t.now, s.last) // the node is back, with its previous tip
     this.lastTips.set(p.id, s)
   }
+}
+
+/**
+ * Returns how far a node's clock is ahead of the browser's, in ms. The node has read it at some time between `asked` and
+ * `answered`, so a slow response proves no difference. The `skew` that the lab has set holds unless the reading
+ * contradicts it.
+ */
+export function clockOffset(reading: number, asked: number, answered: number, skew = 0): number {
+  const fitsSkew = reading - skew > asked - clockTolerance && reading - skew < answered + clockTolerance
+  return fitsSkew ? skew : reading - Math.round((asked + answered) / 2)
 }
 
 /** Returns the earlier of two times, ignoring 0 and undefined. */

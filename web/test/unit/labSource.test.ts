@@ -1,7 +1,8 @@
 // Tests LabSource with a fake server, whose nodes can miss a request.
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { search } from '../../src/model/search'
+import { lastTip } from '../../src/model/lastDepth'
+import { cleanInput, search } from '../../src/model/search'
 import { Store } from '../../src/model/store'
 import { linksOf, noFaults } from '../../src/model/topology'
 import type { RpcTimelineTx } from '../../src/sources/goTypes'
@@ -12,6 +13,7 @@ type Call = { method: string; params: unknown[] }
 
 const names = ['ann', 'ben']
 const tip = { hash: 'b1', prev: 'b0', height: 1, time: 1, seen: 1000 }
+const address = 'dcrn1qk7m2pw9x4e8z3v5n6t0yuhdsa34fe2' // has received the old payment
 const guest = { name: 'ada', via: 'ben', address: 'dcrn1', hashrate: 0, found: 0, tips: [tip] }
 const oldPayment = 'abcd'.repeat(16) // is in block 1, but not in the timeline
 
@@ -21,6 +23,8 @@ class FakeLab {
   faults = noFaults
   past: FaultChange[] = [] // changes that the page has yet to fetch
   txs: { [node: string]: RpcTimelineTx[] } = { ann: [{ txid: 'new', seen: 2000 }] }
+  delay = 0 // time that the nodes' answers take to reach the page, in ms
+  ahead = 0 // of the nodes' clocks, in ms
   misses = '' // no node answers a request that contains this method
 
   respond(path: string, body: string): object {
@@ -37,14 +41,24 @@ class FakeLab {
       }
     const batches = Object.entries(JSON.parse(body) as { [name: string]: Call[] })
     if (batches.some(([, calls]) => calls.some((c) => c.method === this.misses))) return {}
-    return Object.fromEntries(batches.map(([name, calls]) => [name, calls.map((c) => this.reply(name, c))]))
+    const replies = batches.map(([name, calls]) => [name, calls.map((c) => this.reply(name, c))])
+    this.now += this.delay
+    return Object.fromEntries(replies)
   }
 
   private reply(name: string, { method, params }: Call): object {
+    const seen = tip.seen + this.ahead
+    const scriptPubKey = params[0] === oldPayment ? { address } : { address: 'dcrn1ann' }
     const results: { [method: string]: unknown } = {
       gettimeline: {
-        ...{ cursor: '1', whole: !params[0], now: this.now, first: 0, blocks: [tip], moves: [[tip.seen, 0, 0]] },
-        nodes: [name, ...names.filter((n) => n !== name)].map((id) => ({ id, connected: true })),
+        ...{ cursor: '1', whole: !params[0], now: this.now + this.ahead, first: 0 },
+        ...{ blocks: [{ ...tip, seen }], moves: [[seen, 0, 0]] },
+        nodes: [name, ...names.filter((n) => n !== name)].map((id) => ({
+          id,
+          connected: true,
+          tip: tip.hash,
+          height: 1,
+        })),
         txs: this.txs[name] ?? [],
       },
       getstatus: { tip: tip.hash, height: 1 },
@@ -52,15 +66,15 @@ class FakeLab {
       getrawmempool: {},
       getblockhash: params[0] === 1 ? tip.hash : undefined,
       getblock: { tx: [oldPayment] },
-      getrawtransaction: { vin: [{ coinbase: '' }], vout: [{ label: 'ann', scriptPubKey: {} }] },
+      getrawtransaction: { vin: [{ coinbase: '' }], vout: [{ label: 'ann', scriptPubKey }] },
     }
     return results[method] ? { result: results[method] } : { error: { code: denialCodes.notFound, message: 'none' } }
   }
 }
 
 /** Returns a page that has polled a FakeLab once. Each further `poll` comes a second later. */
-async function openLab(t: TestContext) {
-  const lab = new FakeLab()
+async function openLab(t: TestContext, state: Partial<FakeLab> = {}) {
+  const lab = Object.assign(new FakeLab(), state)
   const source = new LabSource()
   t.mock.method(source, 'now', () => lab.now)
   t.mock.method(globalThis, 'fetch', (path: string, { body }: { body: string }) =>
@@ -81,6 +95,39 @@ test('the search denies nothing if no node has answered a request for blocks', a
   assert.deepEqual(await search(store, 'ffff'), { matches: [], missing: [], failure: undefined })
   for (lab.misses of ['getblockhash', 'getblock'])
     assert.equal((await search(store, 'abcdabcd')).failure?.message, 'No node of the lab answers.', lab.misses)
+})
+
+test('the search finds an address in each form in which it is shortened', async (t) => {
+  const { store } = await openLab(t)
+  const find = async (text: string) => (await search(store, cleanInput(text))).matches
+  const [head, tail] = [address.slice(0, 16), address.slice(-5)] // the tail could also end an ID
+  for (const text of [`${head}…`, `${head}...`, head, `…${tail}`, `${address.slice(0, 11)}…${address.slice(-6)}`])
+    assert.deepEqual(await find(text), [{ kind: 'address', id: address }], text)
+  for (const text of ['dcrn1…', 'dcrn1qqqqqqqqqqq…', '…qqqqq']) assert.deepEqual(await find(text), [], text)
+})
+
+test('the history has the same times however late the first answer comes, and however wrong a clock is', async (t) => {
+  const skewed = (ms: number) => ({ ahead: ms, faults: { ...noFaults, skew_ms: { ann: ms, ben: ms } } })
+  const browserIsBehind = { ahead: 7000 }
+  for (const state of [
+    { delay: 3000 },
+    { delay: 3000, ...skewed(40_000) },
+    { delay: 3000, ...skewed(-900) },
+    browserIsBehind,
+  ]) {
+    const { store } = await openLab(t, state)
+    const times = store.timeline.peers.filter((p) => names.includes(p.id)).map((p) => p.tipChanges[0].at)
+    assert.deepEqual(times, [tip.seen, tip.seen], JSON.stringify(state))
+  }
+})
+
+test('the last tip of a node that stopped before the page opened is kept when the others stop', async (t) => {
+  const { lab, store, poll } = await openLab(t, { faults: { ...noFaults, down: ['ben'] } })
+  const tipOfBen = () => lastTip(store, store.timeline.peers[1])?.id
+  assert.equal(tipOfBen(), tip.hash)
+  lab.faults = { ...noFaults, down: names }
+  await poll()
+  assert.equal(tipOfBen(), tip.hash)
 })
 
 for (const method of ['getblock', 'getrawtransaction'])
