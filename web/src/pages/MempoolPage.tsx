@@ -36,7 +36,7 @@ export function MempoolPage() {
       {entries.length > 0 && (
         <Table
           caption="What waits, by fee rate"
-          columns={['payment', feeRateUnit, 'size', 'waits', 'from']}
+          columns={['payment', feeRateUnit, 'size', 'waits', ...(store.source.network ? [] : ['from'])]}
           hide="caption"
           footer={more}
         >

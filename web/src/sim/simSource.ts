@@ -523,17 +523,7 @@ export class SimSource implements Source {
       return block?.height === height ? block.hash : undefined
     },
     getconvergence: (id) => this.convergence(id),
-    getrawmempool: async () => {
-      const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
-      return Object.fromEntries(
-        view.waiting.flatMap((w) => {
-          const p = this.payments.get(w.txid)
-          return p
-            ? [[w.txid, { vsize: p.size, fee: p.fee, time: w.since / 1000, ancestorcount: w.ancestors, own: w.own }]]
-            : []
-        }),
-      )
-    },
+    getrawmempool: () => this.mempool(),
     getpeerinfo: async () => {
       const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
       const { names } = this.info!
@@ -547,6 +537,21 @@ export class SimSource implements Source {
           age: Math.max(0, this.at - p.heard) / 1000,
         }))
     },
+  }
+
+  /** Returns the payments that wait on any node, as a lab does. Each has the entry of the node that got it first. */
+  private async mempool(): Promise<Mempool> {
+    const nodes = this.update!.nodes.flatMap((n, i) => (n.waiting > 0 ? [i] : []))
+    const views = await Promise.all(nodes.map((node) => this.query<SimView>({ name: 'view', node })))
+    const latestFirst = views.flatMap((view) => view.waiting).sort((a, b) => b.since - a.since)
+    return Object.fromEntries(
+      latestFirst.flatMap((w) => {
+        const p = this.payments.get(w.txid)
+        return p
+          ? [[w.txid, { vsize: p.size, fee: p.fee, time: w.since / 1000, ancestorcount: w.ancestors, own: w.own }]]
+          : []
+      }),
+    )
   }
 
   private transaction(p: Payment): Tx {

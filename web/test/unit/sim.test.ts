@@ -106,6 +106,14 @@ test('the search finds a payment by its name, which a wipe of all nodes makes un
   assert.deepEqual([5, 30, 50].map(lacks), [true, false, true])
 })
 
+test('the waiting payments include those on the far side of a cut', async () => {
+  const { sim } = await start()
+  for (const event of ['cut ann ben cat | dan eve fay', 'dan pays eve 5', 'ann pays ben 5']) await sim.applyEvent(event)
+  const [pool, timeline] = (await sim.call([['getrawmempool'], ['gettimeline', '']])) as [object, TimelineUpdate]
+  assert.equal(timeline.txs.length, 2)
+  assert.deepEqual(Object.keys(pool).sort(), timeline.txs.map((tx) => tx.txid).sort())
+})
+
 test('the editor refuses a seed that the page would round', async () => {
   const { sim } = await start()
   const check = (seed: string) => sim.editing.check(`nodes 2\nseed ${seed}\nuntil 1m\n`)
