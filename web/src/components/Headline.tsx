@@ -1,5 +1,4 @@
 // The heading of the agreement page: whether the nodes agree, recent reorganisations, and network statistics.
-import { useMemo } from 'preact/hooks'
 import { useStore, useTitle } from '../hooks/common'
 import type { Beliefs } from '../model/beliefs'
 import { qualify } from '../model/knowledge'
@@ -16,7 +15,7 @@ import {
   plural,
   shortId,
 } from '../text/format'
-import { chainStatus } from '../text/status'
+import { chainStatus, spokenText } from '../text/status'
 import { describeSwitch, invalidStatus } from '../text/validity'
 import { FinalityNote } from './MomentNote'
 import { Votes } from './Votes'
@@ -30,9 +29,6 @@ export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[
   const { status, mining } = timeline
   const { text, brief, detail, severity } = invalidStatus(store) ?? chainStatus(store)
   const live = store.view.at === 'live'
-  // Screen readers announce only changes of severity, not every new block.
-  // eslint-disable-next-line react-hooks/exhaustive-deps
-  const spoken = useMemo(() => brief ?? text.replace(/[.:].*/, '.'), [severity])
   const at = store.time()
   const { run } = timeline.source
   const Title = run ? 'h2' : 'h1' // a report has its own h1
@@ -41,7 +37,7 @@ export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[
     <header class={`headline ${timeline.lost ? 'quiet' : severity}`}>
       <Title>{qualify(timeline.certainty(), text)}</Title>
       <p class="hidden" role="status">
-        {spoken}
+        {qualify(timeline.certainty(), spokenText({ text, brief }))}
       </p>
       <p class="aside">
         {(!live || timeline.lost) && (

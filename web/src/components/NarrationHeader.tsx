@@ -5,6 +5,7 @@ import { qualify } from '../model/knowledge'
 import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import { narrateLosses, type Narration } from '../text/narration'
+import { spokenText } from '../text/status'
 import { describeReplay, type Replay } from '../hooks/useReplay'
 import { FinalityNote } from './MomentNote'
 import { TextWithTerms } from './TextWithTerms'
@@ -28,15 +29,13 @@ export function NarrationHeader({
   const box = useRef<HTMLElement>(null)
   useFocusRecovery(box)
   useTitle(text)
-  // Screen readers get the sentence without the block height, so that they do not announce every block.
-  const spoken = brief ?? text.replace(/[.:].*/, '.')
   const name = (peer: string) => timeline.peers.find((p) => p.id === peer)?.name ?? peer
   const losses = narrateLosses(store)
   return (
     <header ref={box} tabIndex={-1} class={`narration ${timeline.lost ? 'quiet' : severity}`}>
       <h1>{qualify(timeline.certainty(), text)}</h1>
       <p class="hidden" role="status">
-        {spoken}
+        {qualify(timeline.certainty(), spokenText({ text, brief }))}
       </p>
       {losses && <p class="losses">{losses}</p>}
       <p>

@@ -9,10 +9,10 @@ import { Caption, Shield } from './Face'
 interface TalliesProps {
   beliefs: Beliefs
   accused?: string[] // marked among the voters; by default, the validators that each side has convicted
-  namesSides?: boolean // needed unless each tally is drawn below its side
+  standsAlone?: boolean // names the sides and a stall, which the lesson's drawing and text do otherwise
 }
 
-export function Tallies({ beliefs, accused, namesSides }: TalliesProps) {
+export function Tallies({ beliefs, accused, standsAlone }: TalliesProps) {
   const views = votesBySide(beliefs)
   return (
     <>
@@ -21,7 +21,8 @@ export function Tallies({ beliefs, accused, namesSides }: TalliesProps) {
           key={i}
           view={view}
           accused={accused ?? view.convicted?.map((c) => c.validator) ?? []}
-          side={namesSides && views.length > 1 && t('on {node}’s side', { node: formatName(view.node) })}
+          side={standsAlone && views.length > 1 && t('on {node}’s side', { node: formatName(view.node) })}
+          namesStall={standsAlone}
         />
       ))}
     </>
@@ -33,7 +34,7 @@ export function Votes({ beliefs }: { beliefs: Beliefs }) {
   const reasons = new Map(convictionsOf(beliefs.moment).map((c) => [c.validator, `${c.validator} ${c.why}.`]))
   return (
     <div class="votes">
-      <Tallies beliefs={beliefs} namesSides />
+      <Tallies beliefs={beliefs} standsAlone />
       {reasons.size > 0 && <p class="error">{[...reasons.values()].join(' ')}</p>}
     </div>
   )
@@ -41,7 +42,14 @@ export function Votes({ beliefs }: { beliefs: Beliefs }) {
 
 const maxShields = 10
 
-function Tally({ view, accused, side }: { view: SideVotes; accused: string[]; side?: string | false }) {
+interface TallyProps {
+  view: SideVotes
+  accused: string[]
+  side?: string | false
+  namesStall?: boolean
+}
+
+function Tally({ view, accused, side, namesStall }: TallyProps) {
   const { node, validators, final, votes, voters, stall, rival, quorum, too_few: counted } = view
   const few = validators.length <= maxShields
   const { height } = final
@@ -55,7 +63,8 @@ function Tally({ view, accused, side }: { view: SideVotes; accused: string[]; si
           quorum,
         })
       : stall
-  const title = rival ? t('block {height} is final', { height }) : reason || progress
+  const trouble = reason && namesStall ? t('finality is stalled: {reason}', { reason }) : reason
+  const title = rival ? t('block {height} is final', { height }) : trouble || progress
   const names = listParts(voters).map((part) => (accused.includes(part) ? <em key={part}>{part}</em> : part))
   const shields = (
     <svg class="shields" viewBox={`0 0 ${24 * validators.length} 28`} aria-hidden="true">

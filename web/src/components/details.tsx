@@ -87,7 +87,7 @@ function depthRow({ timeline }: Store, node: Peer, at: number, state: PaymentSta
   const row = { node, state, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
   if (timeline.stateAt(node, at).known) return row
   if (timeline.isUnrecorded(node, at)) return { ...row, silence: 'not recorded' }
-  if (state.hearsay === 'learnt later') return { ...row, silence: 'silent, learnt later' }
+  if (state.hearsay === 'learnt later') return { ...row, silence: 'silent, estimated later' }
   // A node that counts for its heavier chain or its final block has stopped.
   if (opinion?.why === 'heavier' || opinion?.why === 'final') return { ...row, silence: 'stopped' }
   return { ...row, silence: opinion?.age ? `last heard ${formatDuration(opinion.age * 1000)} ago` : 'silent' }

@@ -6,6 +6,7 @@ import { useRpc } from '../hooks/useRpc'
 import { userPayments } from '../model/payments'
 import type { Store } from '../model/store'
 import type { Convergence, Tx } from '../sources/rpcTypes'
+import { markPaymentBlock } from '../text/branchEnd'
 import { feeRate, feeRateUnit, formatBytes, formatCoins, formatDateTime, formatDuration, shortId } from '../text/format'
 
 export function PaymentPage({ id }: { id: string }) {
@@ -56,15 +57,19 @@ export function PaymentPage({ id }: { id: string }) {
 
 /** Lists the blocks that contain a payment, except those after the selected time. */
 function Blocks({ tx }: { tx: Tx }) {
-  const { timeline, view } = useStore()
+  const store = useStore()
+  const { timeline, view } = store
   const all = tx.blocks?.length ? tx.blocks : tx.blockhash ? [tx.blockhash] : []
   const ids = all.filter((id) => view.at === 'live' || (timeline.byID.get(id)?.at ?? 0) <= view.at)
   if (ids.length === 0) return <>none yet</>
-  return ids.map((id) => (
-    <>
-      <IdLink to="block" id={id} />{' '}
-    </>
-  ))
+  return ids.map((id) => {
+    const mark = markPaymentBlock(store, tx, id)
+    return (
+      <div key={id}>
+        <IdLink to="block" id={id} /> {mark && <small>({mark})</small>}
+      </div>
+    )
+  })
 }
 
 /** Says when the first node has received a payment, if that is known. */

@@ -20,6 +20,7 @@ export type Tx = Pick<
   | 'blocks'
   | 'blockhash'
   | 'blocktime'
+  | 'confirmations'
   | 'node_names'
   | 'peer_names'
   | 'traced_names'

@@ -17,9 +17,11 @@ export function labelState({ depth, absence, hearsay }: PaymentState): string {
   return `(${depth === 0 ? tn('{n} deep', '{n} deep', depth) : formatDepthState(depth)})` // it may not be waiting there
 }
 
-/** Returns a state's label, and the meaning of its parentheses. Only a single node learns of a depth later. */
+/** Returns a state's label, and the meaning of its parentheses. Only a single node estimates a depth later. */
 export function describeState(state: PaymentState): string {
   const label = labelState(state)
   if (!state.hearsay || state.depth == null) return label
-  return state.hearsay === 'learnt later' ? `${label} as learnt later` : t('{state} when last heard', { state: label })
+  return state.hearsay === 'learnt later'
+    ? `${label} as estimated later`
+    : t('{state} when last heard', { state: label })
 }

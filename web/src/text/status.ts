@@ -79,6 +79,10 @@ export function conflictStatus(store: Store): ChainStatus | undefined {
   )
 }
 
+/** Returns what a screen reader announces for a heading. It omits heights, so that not every block is announced. */
+export const spokenText = ({ text, brief }: Pick<ChainStatus, 'text' | 'brief'>): string =>
+  brief ?? text.replace(/[.:] .*/, '.')
+
 export const chainStatus = (store: Store): ChainStatus => conflictStatus(store) ?? tipStatus(store)
 
 /** Returns the nodes of which the selected time is not recorded. */
@@ -119,6 +123,7 @@ function tipStatus(store: Store): ChainStatus {
   if (all.length === 1)
     return {
       text: `This node stands at block ${formatNumber(first.tip!.height)}, alone.`,
+      brief: 'This node is alone.',
       detail: 'With no peer there is nobody to agree with.',
       severity: 'quiet',
     }
@@ -127,6 +132,7 @@ function tipStatus(store: Store): ChainStatus {
   if (reporting.length === 1)
     return {
       text: t('Only {node} is heard of, at block {height}.', { node: first.peer.name, height: first.tip!.height }),
+      brief: t('Not all nodes answer.'),
       detail: note,
       severity: 'quiet',
     }
@@ -220,11 +226,8 @@ function unrelatedStatus(parts: Side[], note: string): ChainStatus {
       height,
     }),
   )
-  return {
-    text: `${formatList(places)}.`,
-    detail: `${t('It is not known yet whether they follow one branch.')} ${note}`.trim(),
-    severity: 'quiet',
-  }
+  const brief = t('It is not known yet whether they follow one branch.')
+  return { text: `${formatList(places)}.`, brief, detail: `${brief} ${note}`.trim(), severity: 'quiet' }
 }
 
 /** Describes a network with silent peers. A node cannot tell a cut from stopped peers, unless it is switched off. */
@@ -241,10 +244,13 @@ function silenceStatus(own: PeerState, silent: PeerState[], note: string, switch
   return { text, detail: details.join(' '), heights: root && [root.height], severity: 'split' }
 }
 
-/** Explains why silent peers are drawn beyond their last reports at a past time. Returns '' if none is. */
+/**
+ * Explains why silent peers are drawn beyond their last reports at a past time. Returns '' if none is. The height is an
+ * estimate, because a block's timestamp says when its mining began.
+ */
 function describeLaterNews(silent: PeerState[]): string {
   const moved = silent.filter(isLearntLater)
   if (moved.length === 0) return ''
   const height = formatNumber(Math.max(...moved.map((s) => s.tip!.height)))
-  return `It was learnt only later that ${names(peersOf(moved))} had reached block ${height} by then.`
+  return `It was learnt only later that ${names(peersOf(moved))} had reached about block ${height} by then.`
 }

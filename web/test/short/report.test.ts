@@ -100,6 +100,16 @@ test('the space-time diagram draws nodes, blocks, payments and the partition', a
   })
 })
 
+test('the page of the payment that has lost marks its block as abandoned', async () => {
+  const blocks = []
+  for (const memo of ['LEFT', 'RIGHT']) {
+    await row(memo).locator('a.what').click()
+    blocks.push(await page.locator('.facts-list dd:has(a[href^="#/block/"])').innerText())
+    await page.getByRole('link', { name: 'Report', exact: true }).click()
+  }
+  assert.deepEqual(blocks.map((text) => text.replace(/^…\w+/, '').trim()).sort(), ['', '(abandoned)'])
+})
+
 test('the report links to pages for payments and blocks', async () => {
   await row('EARLY').locator('a.what').click()
   await page.getByRole('heading', { name: /^Payment/ }).waitFor()
@@ -130,4 +140,14 @@ test('the report is accessible on desktop and phone, and makes no requests', asy
     page.externalRequests.filter((url) => !url.startsWith('data:') && !url.endsWith('/run.html')),
     [],
   )
+})
+
+test('the report of a killed validator announces its heading to screen readers, and names the stall', async () => {
+  const file = join(folder, 'killed.scenario')
+  await writeFile(file, 'nodes ann ben cat\nvalidators ann ben cat\nblocks every 2s\nuntil 60s\nat 10s kill cat\n')
+  await cairn('sim', 'run', file, '--seeds', '7', '--report', join(folder, 'killed.html'))
+  await page.goto(pathToFileURL(join(folder, 'killed.html')).href)
+  await page.getByRole('heading', { name: /^2 nodes of 3 agree/ }).waitFor()
+  assert.equal(await page.locator('.headline [role=status]').textContent(), 'Not all nodes answer.')
+  assert.match(await page.locator('.votes').innerText(), /^Finality is stalled: /)
 })

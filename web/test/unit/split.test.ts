@@ -11,6 +11,7 @@ import { paymentState } from '../../src/model/paymentState'
 import { conflictedBy, findReorgs } from '../../src/model/reorg'
 import { currentBeliefs } from '../../src/model/storeMoment'
 import { layOutTree } from '../../src/model/treeLayout'
+import { markPaymentBlock } from '../../src/text/branchEnd'
 import { describeState } from '../../src/text/paymentState'
 import { chainStatus } from '../../src/text/status'
 const files: Record<string, Recording> = {
@@ -46,9 +47,28 @@ test('chainStatus names the silent peers, also when it looks back after the heal
 test('a look back into a split says which facts were learnt only after the heal', async () => {
   const [lost] = files.node3.txs.filter((t) => t.conflict)
   const store = await later('node1', 30)
-  assert.match(chainStatus(store).detail, /It was learnt only later that node3 had reached block 13 by then\.$/)
+  assert.match(chainStatus(store).detail, /It was learnt only later that node3 had reached about block 13 by then\.$/)
   const state = await settled(store, () => paymentState(store, lost.txid, peer(store, 'node3')))
-  assert.equal(describeState(state), '(3 deep) as learnt later')
+  assert.equal(describeState(state), '(3 deep) as estimated later')
+})
+
+test('markPaymentBlock says which nodes follow the block of a payment that is undone', async () => {
+  const [lost] = files.node3.txs.filter((t) => t.conflict)
+  const [block] = lost.blocks
+  assert.equal(markPaymentBlock(await live('node3', 30), {}, block), '')
+  assert.equal(markPaymentBlock(await later('node1', 30), {}, block), 'only on the branch of node3')
+  const healed = await storeOf(files.node3)
+  assert.equal(markPaymentBlock(healed, {}, block), 'abandoned')
+  const [rivalBlock] = files.node3.txs.find((t) => t.txid === lost.conflict)!.blocks
+  assert.equal(markPaymentBlock(healed, {}, rivalBlock), '')
+  for (const [tx, mark] of [
+    [{ blockhash: 'old', confirmations: -1 }, 'abandoned'],
+    [{ confirmations: 0 }, 'abandoned'],
+    [{ blockhash: 'other', confirmations: 900 }, 'abandoned'],
+    [{ blockhash: 'old', confirmations: 900 }, ''],
+    [{}, ''],
+  ] as const)
+    assert.equal(markPaymentBlock(healed, tx, 'old'), mark, `a block before the timeline: ${JSON.stringify(tx)}`)
 })
 
 test('chainStatus calls no peer silent that its node still hears, however far behind it is', async () => {
