@@ -21,6 +21,7 @@
 //	advice      finds the commands that a message suggests, says where to enter them, and quotes words for a shell
 //	spelling    measures how similar two words are
 //	nodename    a node's name in its user agent: how names are compared, and shortened for screens
+//	hostport    reads HOST:PORT in a multiaddress, and recognises loopback
 //	pathtext    stores paths that are not UTF-8 in JSON
 //	phrase      marks the English texts that the page translates
 //	sheet       reads CSV files as spreadsheet programs, R and pandas save them, and writes such files

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/hostport"
 	"cairn/node"
 )
 
@@ -193,12 +194,12 @@ func getNetworkInfo(c *call) (*NetworkInfo, error) {
 
 // hostPort returns the IP address and port from a multiaddr such as /ip4/127.0.0.1/tcp/9421.
 func hostPort(multiaddr string) (host string, port int, ok bool) {
-	parts := strings.Split(multiaddr, "/")
-	if len(parts) < 5 || parts[1] != "ip4" && parts[1] != "ip6" || net.ParseIP(parts[2]) == nil {
+	m, _ := hostport.Parse(multiaddr)
+	if !strings.HasPrefix(m.Kind, "ip") || net.ParseIP(m.Host) == nil {
 		return "", 0, false
 	}
-	port, err := strconv.Atoi(parts[4])
-	return parts[2], port, err == nil
+	port, err := strconv.Atoi(m.Port)
+	return m.Host, port, err == nil
 }
 
 // versionNumber converts a version such as v1.2.3 to a number in Bitcoin Core's format, such as 10203. It returns 0

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/hostport"
 	"cairn/node/timeouts"
 )
 
@@ -127,7 +128,7 @@ func (f Facts) rejoinFirst() string {
 
 // manualCure says what the user must do outside this node to bring back the peers.
 func (f Facts) manualCure(away group) string {
-	isClosedToUs := func(p Peer) bool { return f.Trouble[p.ID].Refused && !isLoopback(f.Trouble[p.ID].Address) }
+	isClosedToUs := func(p Peer) bool { return f.Trouble[p.ID].Refused && !hostport.IsLoopback(f.Trouble[p.ID].Address) }
 	switch link, closed := f.lostLinks(away), away.where(isClosedToUs); {
 	case len(closed) > 0:
 		return fmt.Sprintf("start %s with --invite, which admits other computers", closed)

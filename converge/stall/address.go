@@ -2,10 +2,10 @@ package stall
 
 import (
 	"cmp"
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"cairn/internal/hostport"
 )
 
 // wrongAddress returns the cause if the user has named an address at which there is no peer. The right one is added
@@ -37,7 +37,7 @@ func (f Facts) rightAddress(t Trouble) string {
 	switch n, found := f.strayNeighbour(); {
 	case f.hasConnection():
 		return ""
-	case found && isLoopback(t.Address) && !isKnown:
+	case found && hostport.IsLoopback(t.Address) && !isKnown:
 		return n.Address
 	case t.NoPeer && isLikeRPCPort:
 		return stem + "1"
@@ -89,14 +89,10 @@ func (f Facts) dials(address string) bool {
 
 func addPeer(address string) command { return command("cairn peers add " + address) }
 
-var plainAddress = regexp.MustCompile(`^/(?:ip4|dns)/([^/]+)/tcp/(\d+)(?:/p2p/.*)?$`)
-
 // hostPort returns a multiaddress as HOST:PORT, or unchanged if it has no such form that a shell leaves alone.
 func hostPort(address string) string {
-	if m := plainAddress.FindStringSubmatch(address); m != nil {
-		return fmt.Sprintf("%s:%s", m[1], m[2])
+	if m, _ := hostport.Parse(address); m.IsPlainTCP() && (m.Kind == "ip4" || m.Kind == "dns") {
+		return m.HostPort()
 	}
 	return address
 }
-
-var isLoopback = regexp.MustCompile(`^/(ip4/127\.|ip6/::1/|dns[46]?/localhost/)`).MatchString

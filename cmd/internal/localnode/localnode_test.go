@@ -197,3 +197,14 @@ func TestListTellsNamesakesApart(t *testing.T) {
 		}
 	}
 }
+
+func TestHasRemotePeersIgnoresAllOfLoopback(t *testing.T) {
+	for peer, want := range map[string]bool{
+		"ben": false, "5999": false, "localhost:5999": false, " 127.0.0.1:5999": false, "127.0.0.2:5999": false, "[::1]:5999": false,
+		"/ip6/::1/tcp/5999/p2p/ID": false, "192.0.2.1:5999": true, "[2001:db8::1]:5999": true, "localhost.example.org:5999": true,
+	} {
+		if got := (Role{Peers: []string{peer}}).HasRemotePeers(); got != want {
+			t.Errorf("%q: got %v", peer, got)
+		}
+	}
+}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"cairn/internal/hostport"
 )
 
 // Values of --discover: methods of finding more peers.
@@ -70,5 +72,5 @@ func (r Role) HasRemotePeers() bool {
 
 func isRemote(peer string) bool {
 	isAddress := strings.ContainsAny(peer, ":/")
-	return isAddress && !strings.Contains(peer, "127.0.0.1") && !strings.Contains(peer, "localhost")
+	return isAddress && !hostport.IsLoopback(strings.TrimSpace(peer))
 }

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/internal/hostport"
 )
 
 // Further nodes on a computer try the network's ports plus portStep, plus twice portStep, and so on.
@@ -99,5 +100,5 @@ func (c portChooser) isPeersPort(port int) bool {
 func isLocalPort(peer string, port int) bool {
 	peer, _, _ = strings.Cut(peer, "/p2p/")
 	addr, _ := cmdutil.HostPort("peer", peer)
-	return addr == fmt.Sprint("127.0.0.1:", port) || addr == fmt.Sprint("localhost:", port)
+	return hostport.IsLocalhost(addr) && strings.HasSuffix(addr, fmt.Sprint(":", port))
 }

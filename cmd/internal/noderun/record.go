@@ -2,15 +2,13 @@ package noderun
 
 import (
 	"cmp"
-	"net/netip"
 	"path/filepath"
 	"reflect"
-	"strings"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/internal/dirlock"
+	"cairn/internal/hostport"
 	"cairn/internal/oserr"
 	"cairn/p2p"
 )
@@ -51,7 +49,7 @@ func (s Setup) startRecord(id string, started Started) localnode.Start {
 // nearestAddress returns the TCP address at which other nodes on this computer reach a node, or "" if it has none.
 func nearestAddress(addrs []string) (nearest string) {
 	for _, addr := range TCPAddresses(addrs) {
-		if at, err := netip.ParseAddrPort(addr); err == nil && at.Addr().IsLoopback() {
+		if hostport.IsLoopback(addr) {
 			return addr
 		}
 		nearest = cmp.Or(nearest, addr)
@@ -62,9 +60,8 @@ func nearestAddress(addrs []string) (nearest string) {
 // TCPAddresses returns the TCP addresses among multiaddresses, as HOST:PORT.
 func TCPAddresses(addrs []string) (list []string) {
 	for _, addr := range addrs {
-		addr, _, _ = strings.Cut(addr, "/p2p/")
-		if at, err := target.HostPort("listen", addr); err == nil {
-			list = append(list, at)
+		if m, _ := hostport.Parse(addr); m.IsPlainTCP() {
+			list = append(list, m.HostPort())
 		}
 	}
 	return list

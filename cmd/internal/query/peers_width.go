@@ -2,11 +2,11 @@ package query
 
 import (
 	"io"
-	"net"
 	"slices"
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/hostport"
 )
 
 // fitted returns the full table if it fits the terminal, or if out is not a terminal. Otherwise, it returns the short
@@ -35,9 +35,8 @@ func tableText(t cmdutil.Table) string {
 
 // shortAddress returns HOST:PORT for a multiaddress such as /ip4/HOST/tcp/PORT, and any other address unchanged.
 func shortAddress(address string) string {
-	parts := strings.Split(address, "/")
-	if len(parts) < 5 || parts[3] != "tcp" && parts[3] != "udp" {
-		return address
+	if m, ok := hostport.Parse(address); ok {
+		return m.HostPort()
 	}
-	return net.JoinHostPort(parts[2], parts[4])
+	return address
 }

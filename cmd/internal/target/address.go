@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"cairn/internal/hostport"
 )
 
 // HostPort returns the value of a flag as HOST:PORT, or "" if it is empty. All flags that take an address accept the
@@ -19,8 +20,8 @@ func HostPort(flag, value string) (string, error) {
 	if _, rest, url := strings.Cut(addr, "://"); url {
 		return "", Usagef("--%s %q is a URL: give only HOST:PORT, like %s", flag, value, strings.TrimRight(rest, "/"))
 	}
-	if part := tcpMultiaddr.FindStringSubmatch(addr); part != nil {
-		addr = net.JoinHostPort(part[1], part[2])
+	if m, _ := hostport.Parse(addr); m.IsPlainTCP() && m.Rest == "" {
+		addr = m.HostPort()
 	} else if strings.Trim(addr, "0123456789") == "" {
 		addr = "127.0.0.1:" + addr
 	}
@@ -33,8 +34,6 @@ func HostPort(flag, value string) (string, error) {
 	}
 	return addr, nil
 }
-
-var tcpMultiaddr = regexp.MustCompile(`^/(?:ip4|ip6|dns[46]?)/([^/]+)/tcp/([^/]+)$`)
 
 // examplePort is used in error messages that explain the form HOST:PORT. It is the RPC port of the default network.
 const examplePort = 29422

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/hostport"
 	"cairn/lab/labdir"
 	"cairn/rpc"
 )
@@ -144,16 +145,12 @@ func leadsTo(called, listening string) bool {
 		return false
 	case host == ownHost:
 		return true
-	case isLocalhost(ownHost):
-		return isLocalhost(host)
+	case hostport.IsLocalhost(listening):
+		return hostport.IsLocalhost(called)
 	case ownIP.IsUnspecified():
 		return slices.ContainsFunc(resolve(host), isOfThisComputer)
 	}
 	return slices.Contains(resolve(host), ownIP)
-}
-
-func isLocalhost(host string) bool {
-	return host == "localhost" || host == "127.0.0.1" || host == "::1"
 }
 
 // resolve returns the IP addresses of a host, or none if that takes too long for a piece of advice.
