@@ -2,7 +2,6 @@ package cmdutil
 
 import (
 	"cmp"
-	"maps"
 	"path/filepath"
 	"slices"
 
@@ -24,7 +23,7 @@ func isRemembered(f *pflag.Flag) bool {
 // StartFlags returns the flags that configure a node as this command does, in any folder and environment. It names the
 // config file, unless that is the data directory's own, instead of its keys.
 func (env *Env) StartFlags() localnode.Flags {
-	flags := env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.IsGiven(f.Name) })
+	flags := env.rememberedFrom(FromCommandLine, FromEnvironment)
 	dir, _ := env.Target().Dir() // the node reports an error
 	if read := env.configRead(); read != "" && !localnode.SameFile(read, filepath.Join(dir, datadir.Config)) {
 		flags["config"] = []string{target.AbsolutePath(read)}
@@ -33,24 +32,16 @@ func (env *Env) StartFlags() localnode.Flags {
 }
 
 // FileFlags is like StartFlags for the flags that come from the config file.
-func (env *Env) FileFlags() localnode.Flags {
-	return env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.Origin(f.Name) == FromFile })
-}
+func (env *Env) FileFlags() localnode.Flags { return env.rememberedFrom(FromFile) }
 
 // Settings returns the flags that are set on the command line, in the environment or in the config file.
 func (env *Env) Settings() localnode.Flags {
-	return env.flagsWhere(func(f *pflag.Flag) bool { return f.Changed })
-}
-
-func (env *Env) flagsWhere(keep func(*pflag.Flag) bool) localnode.Flags {
 	flags := localnode.Flags{}
 	env.flags.VisitAll(func(f *pflag.Flag) {
 		switch list, isList := f.Value.(pflag.SliceValue); {
-		case !keep(f):
+		case !f.Changed:
 		case isList:
 			flags[f.Name] = slices.Clone(list.GetSlice())
-		case IsPath(f):
-			flags[f.Name] = []string{target.AbsolutePath(f.Value.String())}
 		default:
 			flags[f.Name] = []string{f.Value.String()}
 		}
@@ -58,40 +49,44 @@ func (env *Env) flagsWhere(keep func(*pflag.Flag) bool) localnode.Flags {
 	return flags
 }
 
+// rememberedFrom returns those Settings from the given sources that a node remembers, with absolute paths.
+func (env *Env) rememberedFrom(sources ...target.Source) localnode.Flags {
+	flags := env.Settings()
+	for name := range flags {
+		switch f := env.flags.Lookup(name); {
+		case !isRemembered(f), !slices.Contains(sources, env.Origin(name)):
+			delete(flags, name)
+		case IsPath(f):
+			flags[name] = []string{target.AbsolutePath(f.Value.String())}
+		}
+	}
+	return flags
+}
+
 // SettingsOfNode returns the Settings of a node's process that gets the given flags, and no variables.
 func (env *Env) SettingsOfNode(n localnode.Node, flags localnode.Flags) localnode.Flags {
 	settings, _ := env.FileSettingsOfNode(n, flags)
-	maps.Copy(settings, flags)
-	return settings
+	return settings.With(flags)
 }
 
 // FileSettingsOfNode returns the settings in the config file that a node's process would read with the given flags, and
-// the path and line of each. That may be another file than this command has read. Errors in the file are ignored here,
-// because the process reports them.
+// the path and line of each. That may be another file than this command has read. The values are as the user has
+// written them. Errors in the file are ignored here, because the process reports them.
 func (env *Env) FileSettingsOfNode(n localnode.Node, flags localnode.Flags) (settings localnode.Flags, where map[string]string) {
 	settings, where = localnode.Flags{}, map[string]string{}
 	file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, datadir.Config)))
 	if err != nil {
 		return settings, where
 	}
-	env.flags.VisitAll(func(f *pflag.Flag) {
-		for _, key := range slices.Backward(configfile.KeysOf(env.cmd, f)) {
-			if value := file.Value(key); value != nil {
-				settings[f.Name], _ = textsOf(f, value)
-				where[f.Name] = file.Where(key)
-			}
-		}
-	})
+	for _, e := range fileSource(file).entries(env.cmd) {
+		settings[e.flag.Name], _ = textsOf(e.flag, e.value)
+		where[e.flag.Name] = file.Where(e.key)
+	}
 	return settings, where
 }
 
 // HasStartFlags reports whether one of the StartFlags is on the command line.
-func (env *Env) HasStartFlags() (has bool) {
-	env.flags.VisitAll(func(f *pflag.Flag) {
-		has = has || isRemembered(f) && env.Origin(f.Name) == FromCommandLine
-	})
-	return has
-}
+func (env *Env) HasStartFlags() bool { return len(env.rememberedFrom(FromCommandLine)) > 0 }
 
 // IsGiven reports whether the command line or the environment sets a flag.
 func (env *Env) IsGiven(flag string) bool {

@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-
-	"cairn/cmd/internal/cmdutil"
-	"cairn/miner"
 )
 
 // ParseHashrate parses a hash rate in hashes per second, such as 250000, 250k, 1M or 1.5G. The unit may be in upper or
@@ -21,11 +18,4 @@ func ParseHashrate(s string) (float64, error) {
 		return 0, fmt.Errorf("--hashrate %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", s)
 	}
 	return rate, nil
-}
-
-func checkThreads(n int) error {
-	if n < 0 || n > miner.MaxThreads {
-		return cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one per core", n, miner.MaxThreads)
-	}
-	return nil
 }

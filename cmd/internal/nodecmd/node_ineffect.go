@@ -2,17 +2,16 @@ package nodecmd
 
 import (
 	"cmp"
+	"fmt"
 	"log/slog"
 	"maps"
 	"math"
 	"net/netip"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
@@ -48,117 +47,96 @@ func (n runningNode) missingLabels(labels []string) []string {
 func (n runningNode) flagsToApply(ignored localnode.Flags) localnode.Flags {
 	flags := maps.Clone(ignored)
 	if missing := ignored["label"]; missing != nil {
-		kept := slices.DeleteFunc(absoluteLabels(n.startedWith("label")), func(label string) bool { return slices.Contains(missing, label) })
+		isMissing := func(label string) bool { return slices.Contains(missing, label) }
+		kept := slices.DeleteFunc(absoluteLabels(n.Last.Settings()["label"]), isMissing)
 		flags["label"] = append(kept, missing...)
 	}
 	return flags
 }
 
-// wholeLists are the flags that are in effect only if all their values are given, so that no port or connection stays
-// open unseen.
-var wholeLists = []string{"listen", "peer", "rpc-host", "discover"}
-
-// otherLists returns the values at the node's start for those of the ignored flags that are wholeLists.
+// otherLists returns the values at the node's start for the lists among the ignored flags. Except for labels, a list is
+// in effect only if all its values are given, so that no port or connection stays open unseen.
 func (n runningNode) otherLists(ignored localnode.Flags) localnode.Flags {
-	lists := localnode.Flags{}
-	for _, flag := range wholeLists {
-		if values := n.startedWith(flag); ignored[flag] != nil && len(values) > 0 {
-			lists[flag] = values
-		}
-	}
+	lists := n.Last.Settings()
+	maps.DeleteFunc(lists, func(flag string, values []string) bool {
+		return ignored[flag] == nil || !isList(flag) || flag == "label" || len(values) == 0
+	})
 	return lists
 }
 
 // uses reports whether the value of one of the given flags is in effect.
 func (n runningNode) uses(flag string, given localnode.Flags) bool {
-	switch value := given.Value(flag); flag {
-	case "mine":
-		return value == strconv.FormatBool(n.mining.On)
-	case "threads":
-		threads, _ := strconv.Atoi(value) // the flag is a number
-		return cmp.Or(threads, min(runtime.GOMAXPROCS(0), miner.MaxThreads)) == n.mining.Threads
-	case "hashrate":
-		rate, err := ParseHashrate(cmp.Or(value, defaultHashrate(n.Params)))
-		return err == nil && math.Abs(rate-float64(n.mining.Limit)) < 1 // the node reports a whole number
-	case "name":
-		return cmp.Or(value, n.NameWith("")) == cmp.Or(n.Last.Name, n.Name)
+	switch flag {
 	case "label":
 		return len(n.missingLabels(given[flag])) == 0
 	case "wallet":
-		return localnode.SameFile(value, n.Wallet)
+		return localnode.SameFile(given.Value(flag), n.Wallet)
 	case "config":
-		return localnode.SameFile(value, cmp.Or(n.Last.Flags.Value("config"), filepath.Join(n.Dir, datadir.Config)))
-	case "rpc":
-		if address, err := cmdutil.HostPort(flag, value); err == nil && address == n.Last.RPCAddr {
-			return true
-		}
+		return localnode.SameFile(given.Value(flag), cmp.Or(n.Last.Flags.Value(flag), filepath.Join(n.Dir, datadir.Config)))
 	}
-	wanted, err := n.meaning(flag, given[flag])
-	actual, _ := n.meaning(flag, n.startedWith(flag)) // the node has accepted it
-	return err == nil && slices.Equal(asSet(wanted), asSet(actual))
+	change := localnode.Flags{flag: given[flag]}
+	if _, err := resolveSettings(change, networkDefaults{}); err != nil {
+		return false
+	}
+	wanted, actual := n.settingsWith(change), n.settingsWith(nil)
+	if wanted.RPC.Listen == n.Last.RPCAddr { // the node may have chosen that address itself
+		wanted.RPC.Listen = actual.RPC.Listen
+	}
+	if math.Abs(wanted.Mining.HashRate-actual.Mining.HashRate) < 1 { // the node reports a whole number
+		wanted.Mining.HashRate = actual.Mining.HashRate
+	}
+	return reflect.DeepEqual(wanted, actual)
 }
 
-// startedWith returns the values that a flag had at the node's start.
-func (n runningNode) startedWith(flag string) []string {
-	for _, flags := range []localnode.Flags{n.Last.Flags, n.Last.FileFlags} {
-		if values, isSet := flags[flag]; isSet {
-			return values
-		}
+// settingsWith returns the canonical settings that the node would have after a change of its flags.
+func (n runningNode) settingsWith(change localnode.Flags) settings {
+	current := localnode.Flags{
+		"name":     {n.Last.Name},
+		"mine":     {fmt.Sprint(n.mining.On)},
+		"threads":  {fmt.Sprint(n.mining.Threads)},
+		"hashrate": {fmt.Sprint(n.mining.Limit)},
 	}
-	f := flagDefinitions().Lookup(flag)
-	if list, isList := f.Value.(pflag.SliceValue); isList {
-		return list.GetSlice()
-	}
-	return []string{f.DefValue}
+	s, _ := resolveSettings(n.Last.Settings().With(current).With(change), defaultsOn(n.Params)) // the node has accepted its own
+	return n.canonical(s)
 }
 
-// meaning returns the values of a flag in a form that is the same for all ways to write them.
-func (n runningNode) meaning(flag string, values []string) ([]string, error) {
-	value := localnode.Flags{flag: values}.Value(flag)
-	switch flag {
-	case "rpc", "stratum", "metrics":
-		address, err := cmdutil.HostPort(flag, value)
-		return []string{address}, err
-	case "log-level":
-		var level slog.Level
-		err := level.UnmarshalText([]byte(value))
-		return []string{level.String()}, err
-	case "join":
-		if address, err := inviterAddress(localnode.Role{Join: value}); err == nil {
-			return []string{address}, nil
-		}
-	case "mine-to":
-		payee := strings.ToLower(cmdutil.Sanitize(value))
-		return []string{cmp.Or(payee, strings.ToLower(n.Name))}, nil // by default, the node's own wallet is paid
-	case "peer":
-		var peers []string
-		for _, peer := range values {
-			peers = append(peers, strings.ToLower(cmdutil.PeerAddress(peer)))
-		}
-		return peers, nil
-	case "rpc-host":
-		return rpcHostNames(values, slog.New(slog.DiscardHandler)), nil
-	case "listen":
-		return n.listenAddresses(values)
-	case "nat":
-		network, err := nodeFlags{nat: value}.network(n.Params, n.Last.Role)
-		return []string{strconv.FormatBool(network.NAT)}, err
-	case "discover":
-		role := n.Last.Role
-		role.Discover = values
-		methods, err := discoveryMethods(n.Params, role)
-		return slices.DeleteFunc(slices.Clone(methods), func(m string) bool { return m == localnode.DiscoverNone }), err
+// canonical returns settings in a form that is the same for all ways to write them. It replaces an empty value with the
+// one that the node chooses.
+func (n runningNode) canonical(s settings) settings {
+	s.Start.Name = cmp.Or(s.Start.Name, n.NameWith(""))
+	s.Start.Role = canonicalRole(s.Start.Role)
+	s.Mining.Threads = cmp.Or(s.Mining.Threads, min(runtime.GOMAXPROCS(0), miner.MaxThreads))
+	s.mineTo = strings.ToLower(cmp.Or(cmdutil.Sanitize(s.mineTo), n.Name)) // by default, the node's own wallet is paid
+	if at, err := netip.ParseAddrPort(n.Last.PeerAddr); err == nil && len(s.Network.Listen) == 0 {
+		s.Network.Listen, _ = s.Network.AddressesAt(int(at.Port()))
 	}
-	return values, nil
+	s.Network.Listen = asSet(s.Network.Listen)
+	s.rpcHosts = asSet(rpcHostNames(s.rpcHosts, slog.New(slog.DiscardHandler)))
+	for _, address := range []*string{&s.RPC.Listen, &s.Mining.Stratum, &s.Metrics} {
+		*address = withoutLocalhost(*address)
+	}
+	return s
 }
 
-// listenAddresses returns the multiaddresses for values of --listen, or for none, those that the node has chosen.
-func (n runningNode) listenAddresses(values []string) ([]string, error) {
-	network, err := nodeFlags{listen: values, nat: "auto"}.network(n.Params, n.Last.Role)
-	if at, unknown := netip.ParseAddrPort(n.Last.PeerAddr); len(values) == 0 && unknown == nil {
-		network.Listen, _ = network.AddressesAt(int(at.Port()))
+func canonicalRole(role localnode.Role) localnode.Role {
+	var peers []string
+	for _, peer := range role.Peers {
+		peers = append(peers, withoutLocalhost(strings.ToLower(cmdutil.PeerAddress(peer))))
 	}
-	return network.Listen, err
+	role.Peers = asSet(peers)
+	role.Discover = nil // its effect is in noderun.Network
+	if address, err := inviterAddress(role); err == nil {
+		role.Join = withoutLocalhost(address)
+	}
+	return role
+}
+
+// withoutLocalhost replaces that name in HOST:PORT with the address on which a server of that name listens.
+func withoutLocalhost(address string) string {
+	if port, ok := strings.CutPrefix(address, "localhost:"); ok {
+		return "127.0.0.1:" + port
+	}
+	return address
 }
 
 func asSet(values []string) []string { return slices.Compact(slices.Sorted(slices.Values(values))) }

@@ -91,8 +91,8 @@ func (m startMessage) print(w io.Writer) {
 	if m.Start.Role.Mines {
 		m.printMining(w)
 	}
-	if auto := (autoOptions{m.Mining.AutoMine, m.Mining.BlockTime}); auto.isOn() {
-		fmt.Fprintf(w, "  blocks   %s\n", auto)
+	if m.Mining.IsAutomatic() {
+		fmt.Fprintf(w, "  blocks   %s\n", query.DescribeAutomaticBlocks(m.Mining.AutoMine, m.Mining.BlockTime))
 	}
 	if !m.InLab {
 		m.printNeighbours(w)

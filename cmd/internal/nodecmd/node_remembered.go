@@ -6,10 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
@@ -41,13 +37,6 @@ func absoluteLabels(labels []string) (list []string) {
 	}
 	return list
 }
-
-// flagDefinitions returns the definitions of a node's own flags.
-var flagDefinitions = sync.OnceValue(func() *pflag.FlagSet {
-	var cmd cobra.Command
-	new(nodeFlags).add(&cmd)
-	return cmd.Flags()
-})
 
 // flagWords returns flags as users type them.
 func flagWords(flags localnode.Flags) string {

@@ -106,7 +106,7 @@ func (r startRequest) checkInEffect(n runningNode, ignored localnode.Flags) erro
 
 // checkPassword returns an error if a running node rejects a typed --rpc-password, which no record has.
 func (r startRequest) checkPassword(s nodeState) error {
-	user := runningNode{Node: s.node}.startedWith("rpc-user")[0]
+	user := s.node.Last.Settings().Value("rpc-user")
 	if !r.env.IsTyped("rpc-password") || user+r.password == "" {
 		return nil
 	}

@@ -17,13 +17,9 @@ import (
 // openTestLogs returns a node with logs in the given format, and its standard error.
 func openTestLogs(t *testing.T, format string) (*foreground, *noderun.Logs, *bytes.Buffer) {
 	t.Helper()
-	o, cmd, out := &foreground{nodeFlags: nodeFlags{logLevel: "info", logFormat: format}}, &cobra.Command{}, new(bytes.Buffer)
+	o, cmd, out := new(foreground), &cobra.Command{}, new(bytes.Buffer)
 	cmd.SetErr(out)
-	logs, err := o.openLogs(cmdutil.NewEnv(cmd))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o, logs, out
+	return o, o.openLogs(cmdutil.NewEnv(cmd), settings{isLogJSON: format == "json"}), out
 }
 
 func TestStartWarningsAreTheSameInBothLogFormats(t *testing.T) {

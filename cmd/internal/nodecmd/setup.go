@@ -18,16 +18,25 @@ import (
 // A resolver has the inputs of one start of a node.
 type resolver struct {
 	env   *cmdutil.Env
-	flags nodeFlags       // with the values from the environment and the config file
+	mode  backgroundFlags
 	given localnode.Flags // the flags to remember
 	inLab bool
 	log   *slog.Logger // for warnings
+
+	settings settings // set by resolve
 }
 
 // resolve turns the flags, the environment, the config file and the record of the last start into the setup of this
 // start. It writes no file, so a start that fails because of a setting creates no data directory.
 func (r resolver) resolve() (s noderun.Setup, err error) {
-	if s, err = r.resolveNode(); err != nil {
+	p, err := r.env.Target().Params()
+	if err != nil {
+		return s, err
+	}
+	if r.settings, err = resolveSettings(r.env.Settings(), defaultsOn(p)); err != nil {
+		return s, err
+	}
+	if s, err = r.resolveNode(p); err != nil {
 		return s, err
 	}
 	if s.Labels, err = parseLabels(s.Params, s.Start.Labels); err != nil {
@@ -39,25 +48,21 @@ func (r resolver) resolve() (s noderun.Setup, err error) {
 	if s.Network, s.RPC, err = r.resolveServers(s); err != nil {
 		return s, err
 	}
-	if s.Metrics, err = cmdutil.HostPort("metrics", r.flags.metrics); err != nil {
-		return s, err
-	}
 	if s.Mining, err = r.resolveMining(s); err != nil {
 		return s, err
 	}
 	return s, cmp.Or(s.P2PConfig().Check(), checkRewards(s))
 }
 
-// resolveNode returns the part of the setup that says which node starts: its files, network, name and role.
-func (r resolver) resolveNode() (s noderun.Setup, err error) {
-	s = noderun.Setup{
-		InLab: r.inLab, Version: r.env.Version, NewWallet: r.flags.newWallet, MayReturn: r.flags.mayReturn,
-		History: r.flags.record, GivenFiles: append(r.env.Target().GivenFiles(), r.flags.record),
-		Cache: cmp.Or(int64(r.flags.dbCache)<<20, -1),
-	}
-	if s.Params, err = r.env.Target().Params(); err != nil {
-		return s, err
-	}
+// resolveNode returns the setup of the settings, and adds which node starts: its files, network and record.
+func (r resolver) resolveNode(p *chain.Params) (s noderun.Setup, err error) {
+	s = r.settings.Setup
+	s.Params = p
+	s.InLab = r.inLab
+	s.Version = r.env.Version
+	s.NewWallet, s.MayReturn = r.mode.newWallet, r.mode.mayReturn
+	s.GivenFiles = append(r.env.Target().GivenFiles(), s.History)
+	s.Cache = cmp.Or(int64(r.settings.cacheMB)<<20, -1)
 	if s.Dir, err = r.env.Target().Dir(); err != nil {
 		return s, err
 	}
@@ -72,15 +77,14 @@ func (r resolver) resolveNode() (s noderun.Setup, err error) {
 
 // recordOf returns what the data directory will remember of this start.
 func (r resolver) recordOf(s noderun.Setup) localnode.Start {
-	f := r.flags
 	record := localnode.Start{
-		Complete: true, Password: r.env.IsGiven("rpc-password") && f.rpcPassword != "",
-		Role: localnode.RoleOf(r.env.Settings()), Rules: r.rulesSource(s), Name: f.name,
+		Complete: true, Password: r.env.IsGiven("rpc-password") && s.RPC.Password != "",
+		Role: s.Start.Role, Rules: r.rulesSource(s), Name: s.Start.Name,
 		Wallet: target.AbsolutePath(s.Wallet), Labels: absoluteLabels(r.presentLabels(s.Before)),
-		Background: f.background, Reserved: f.background || s.Before.Last.Reserved,
+		Background: r.mode.background, Reserved: r.mode.background || s.Before.Last.Reserved,
 		Dir: s.Before.Dir,
 	}
-	if !f.background && !r.inLab {
+	if !r.mode.background && !r.inLab {
 		record.Service = ownService(s.Before)
 	}
 	if len(r.given) > 0 {

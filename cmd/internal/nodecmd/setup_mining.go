@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,52 +12,42 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/wallet"
 )
 
 // resolveMining returns how the node finds blocks, and whom they pay.
 func (r resolver) resolveMining(s noderun.Setup) (m noderun.Mining, err error) {
-	f := r.flags
-	m = noderun.Mining{Threads: f.threads, Nice: f.nice, AutoMine: f.auto.depth, BlockTime: f.auto.interval}
-	if m.HashRate, err = ParseHashrate(cmp.Or(f.hashrate, defaultHashrate(s.Params))); err != nil {
-		return m, err
-	}
-	if m.Stratum, err = cmdutil.HostPort("stratum", f.stratum); err != nil {
-		return m, err
-	}
+	m = s.Mining
 	if m.To, err = r.rewardAddress(s); err != nil {
 		return m, err
 	}
-	if _, err := s.Params.ParseAddress(cmdutil.Sanitize(f.mineTo)); m.To != nil && err != nil {
-		m.ToName = cmdutil.Sanitize(f.mineTo)
+	if _, err := s.Params.ParseAddress(cmdutil.Sanitize(r.settings.mineTo)); m.To != nil && err != nil {
+		m.ToName = cmdutil.Sanitize(r.settings.mineTo)
 	}
 	if hasPrefundedCoins(s.Params) {
 		m.Fallback = new(chain.Prefunded()[0])
 	}
-	return m, f.auto.check(s.Params)
+	return m, checkAutomaticBlocks(m, s.Params)
 }
 
-// gentleRate is the default limit for the hash rate on dev and named networks. It keeps the load on a laptop low, but
-// is enough for their first difficulty.
-const gentleRate = "1M"
-
-func defaultHashrate(p *chain.Params) string {
-	if p.Name == target.DefaultNetwork || localnode.IsNamedNetwork(p) {
-		return gentleRate
+// checkAutomaticBlocks returns an error if a node would mine blocks on demand on a network that has none.
+func checkAutomaticBlocks(m noderun.Mining, p *chain.Params) error {
+	if m.IsAutomatic() && !p.OnDemand {
+		return cmdutil.Usagef("--automine and --block-time need a network with blocks on demand: add --network regtest, "+
+			"or use --mine instead, with which %s has a block about every %d s", p.Name, p.Spacing)
 	}
-	return "0"
+	return nil
 }
 
 // rewardAddress returns the address that --mine-to means, or nil for the node's wallet.
 func (r resolver) rewardAddress(s noderun.Setup) (*chain.Address, error) {
-	word := r.flags.mineTo
+	word := r.settings.mineTo
 	if word == "" || s.NewWallet && s.Before.HasName(word) { // that wallet may not exist yet
 		return nil, nil
 	}
 	self := s.Node()
-	self.Last.Labels = absoluteLabels(r.flags.labels) // also those whose wallet is gone, so that the error names it
+	self.Last.Labels = absoluteLabels(r.settings.labels) // also those whose wallet is gone, so that the error names it
 	to, err := cmdutil.PayeeAddress(append(localnode.Nodes{self}, r.othersOf(s)...), s.Params, word)
 	return &to, err
 }
@@ -70,14 +59,14 @@ func checkRewards(s noderun.Setup) error {
 	}
 	const cure = "create a wallet with `cairn wallet create`, or name an address with --mine-to"
 	err := checkWallet(s.Wallet, s.Params)
-	switch isAutomatic := s.Mining.AutoMine != 0 || s.Mining.BlockTime != 0; {
+	switch {
 	case err == nil: // the wallet receives the rewards
 	case s.StartsMining() && !errors.Is(err, wallet.ErrMissing):
 		return fmt.Errorf("no wallet for the rewards: %w", err)
 	case s.NewWallet, s.Mining.Fallback != nil: // a new wallet or a prefunded address does
 	case s.Start.Role.Mines:
 		return errors.New("--mine needs an address for the rewards: " + cure)
-	case isAutomatic:
+	case s.Mining.IsAutomatic():
 		return errors.New("--automine and --block-time need an address for the rewards: " + cure)
 	}
 	return nil

@@ -38,7 +38,7 @@ func (r resolver) isDeletedNode(peer string) bool {
 // presentLabels returns the values of --label.
 func (r resolver) presentLabels(before localnode.Node) (labels []string) {
 	accepted := slices.Concat(before.Last.Labels, before.Last.Flags["label"]) // the former lacks those that were gone
-	for _, label := range r.flags.labels {
+	for _, label := range r.settings.labels {
 		_, path, _ := strings.Cut(label, "=")
 		if r.wasAccepted(accepted, label) && filepath.IsAbs(path) && !target.Exists(path) {
 			r.warnOfGone(before, "label", label)
@@ -52,7 +52,7 @@ func (r resolver) presentLabels(before localnode.Node) (labels []string) {
 // wasAccepted reports whether a node in the background has had a value at its last start. Such a node starts even if
 // that peer or wallet is gone. It keeps the setting, because they may be on a disk that is not mounted.
 func (r resolver) wasAccepted(last []string, value string) bool {
-	return r.flags.background && slices.Contains(last, value)
+	return r.mode.background && slices.Contains(last, value)
 }
 
 func (r resolver) warnOfGone(n localnode.Node, flag, value string) {

@@ -35,10 +35,10 @@ func configured(t *testing.T, cmd *cobra.Command, args []string) (env *cmdutil.E
 // setupOf returns the setup with which `cairn node` would run, and the warnings that it would log.
 func setupOf(t *testing.T, args ...string) (s noderun.Setup, warnings string, err error) {
 	t.Helper()
-	var flags nodeFlags
+	var mode backgroundFlags
 	cmd := &cobra.Command{Use: "node"}
-	flags.add(cmd)
-	flags.addBackgroundFlags(cmd)
+	addNodeFlags(cmd)
+	mode.add(cmd)
 	cmdtest.Tree(cmd)
 	env, _ := configured(t, cmd, args)
 	given, err := selectNetworkToJoin(env, false)
@@ -46,7 +46,7 @@ func setupOf(t *testing.T, args ...string) (s noderun.Setup, warnings string, er
 		return s, "", err
 	}
 	var log strings.Builder
-	s, err = resolver{env: env, flags: flags, given: given, log: slog.New(slog.NewTextHandler(&log, nil))}.resolve()
+	s, err = resolver{env: env, mode: mode, given: given, log: slog.New(slog.NewTextHandler(&log, nil))}.resolve()
 	return s, log.String(), err
 }
 
@@ -126,7 +126,7 @@ func TestNodeRefusesUnknownLogSettings(t *testing.T) {
 func planOfStart(t *testing.T, args []string) startPlan {
 	var o startOptions
 	cmd := &cobra.Command{Use: "start"}
-	new(nodeFlags).add(cmd)
+	addNodeFlags(cmd)
 	cmdtest.Tree(cmdutil.Group("node", "", configfile.WithParentSection(cmd)))
 	env, names := configured(t, cmd, args)
 	request, n, err := o.prepare(env, names)
