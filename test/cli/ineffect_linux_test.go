@@ -24,14 +24,14 @@ var startFlags = []struct{ flag, inEffect, others string }{
 	{"--rpc-password", "secret", "guess|''"},
 	{"--rpc-host", "a --rpc-host b|b,a", "a|c"},
 	{"--label", "Own=./.cairn/nodes/shop/wallet.json|Own=HOME/.cairn/nodes/shop/wallet.json", "Other=HOME/spare.json"},
-	{"--stratum", "0|127.0.0.1:0", "''|1"},
+	{"--stratum", "0|127.0.0.1:0|localhost:0", "''|1"},
 	{"--record", "./history|HOME/history", "''|other"},
-	{"--join", "127.0.0.1:INVITER|CODE", "127.0.0.1:1"},
+	{"--join", "127.0.0.1:INVITER|localhost:INVITER|CODE", "127.0.0.1:1"},
 	// from its cairn.toml, as it was at the start
 	{"--max-peers", "9|+9", "10"},
 	{"--block-time", "1h|3600|60m", "0|5s"},
 	{"--log-format", "json", "text"},
-	{"--peer", "127.0.0.1:INVITER|INVITER", "all|127.0.0.1:1"},
+	{"--peer", "127.0.0.1:INVITER|localhost:INVITER|INVITER", "all|127.0.0.1:1"},
 	// by default
 	{"--automine", "0", "1"},
 	{"--config", "HOME/.cairn/nodes/shop/cairn.toml", "HOME/empty.toml"},
@@ -47,7 +47,7 @@ var startFlags = []struct{ flag, inEffect, others string }{
 	{"--network-file", "HOME/ports.json", "HOME/dev.json"},
 	{"--network", "regtest", "dev"},
 	{"--nice", "5", "19"},
-	{"--rpc", "''|SERVER", "0|1"},
+	{"--rpc", "''|SERVER|LOCALHOST", "0|1"},
 	{"--threads", "0|CORES", "MORE"},
 	{"--wallet", "wallet.json|HOME/.cairn/nodes/shop/wallet.json", "HOME/spare.json"},
 }
@@ -121,6 +121,8 @@ func (ty *typist) startShop() *strings.Replacer {
 		Port int `json:"peer_port"`
 	}](ty, testfile.Text(ty, ty.path(".cairn", "nodes", "shop", "start.json")))
 	cores := runtime.GOMAXPROCS(0)
+	server := ty.listed()["shop"].RPC
 	return strings.NewReplacer("HOME", ty.home, "INVITER", inviter, "CODE", loopbackCode(inviter), "PEERS", strconv.Itoa(record.Port),
-		"SERVER", ty.listed()["shop"].RPC, "CORES", strconv.Itoa(cores), "MORE", strconv.Itoa(cores+1))
+		"SERVER", server, "LOCALHOST", strings.Replace(server, "127.0.0.1", "localhost", 1),
+		"CORES", strconv.Itoa(cores), "MORE", strconv.Itoa(cores+1))
 }

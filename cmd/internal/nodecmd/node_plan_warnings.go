@@ -62,9 +62,9 @@ func (plan *startPlan) warnOfTakenName(r startRequest, p *chain.Params) {
 }
 
 // warnOfKeptSettings warns if the environment or the config file still sets the value that --without drops.
-func (o *restartOptions) warnOfKeptSettings(env *cmdutil.Env, plan *startPlan) {
-	inFile, where := env.FileSettingsOfNode(plan.node, plan.flags)
-	for _, word := range o.without {
+func (plan *startPlan) warnOfKeptSettings(r startRequest) {
+	inFile, where := r.env.FileSettingsOfNode(plan.node, plan.flags)
+	for _, word := range r.without {
 		flag, value, hasValue := parseWithout(word)
 		isKept := func(values []string) bool {
 			switch dropped := plan.node.Last.Flags[flag]; {
@@ -76,9 +76,9 @@ func (o *restartOptions) warnOfKeptSettings(env *cmdutil.Env, plan *startPlan) {
 			return slices.ContainsFunc(values, func(v string) bool { return !isDefaultValue(flag, v) })
 		}
 		switch {
-		case env.Origin(flag) == cmdutil.FromEnvironment && isKept(plan.flags[flag]):
+		case r.env.Origin(flag) == cmdutil.FromEnvironment && isKept(plan.flags[flag]):
 			plan.warnings = append(plan.warnings, fmt.Sprintf("--without %s has no effect, because %s sets it: unset that variable, "+
-				"and repeat this command", word, env.Setter(flag)))
+				"and repeat this command", word, r.env.Setter(flag)))
 		case plan.flags[flag] == nil && isKept(inFile[flag]):
 			plan.warnings = append(plan.warnings, fmt.Sprintf("--without %s has no effect, because %s sets it: remove it there, and run `%s`",
 				word, where[flag], cmdutil.NodeCommand("restart", plan.node)))
