@@ -21,6 +21,9 @@ func (n *Node) Entry(id chain.Hash) (Entry, bool) {
 	return e.snapshot(), true
 }
 
+// Body returns a block that the store has, or ErrUnknown.
+func (n *Node) Body(id chain.Hash) (chain.CheckedBlock, error) { return n.blockchain.store.Body(id) }
+
 // EachID visits the ids that the node has in memory, in no particular order and perhaps repeatedly: those of headers,
 // of claimed tips, of the transactions that the mempool has or recalls, and of its users' payments outside the mempool.
 func (n *Node) EachID(visit func(chain.Hash)) {

@@ -44,6 +44,13 @@ func (n *Node) TryInOrder(now chain.Time, txs []chain.CheckedTx) []error {
 	return n.payments.tryInOrder(now, txs)
 }
 
+// CheckInputs checks a transaction against the coins of the best chain and the outputs in the mempool. Unlike
+// TryInOrder, it ignores the mempool's policy and conflicts. The error is a *chain.RuleError, or comes from the store.
+func (n *Node) CheckInputs(tx chain.CheckedTx) error {
+	_, err := n.payments.checkTxInputs(n.payments.pool, n.Best(), tx)
+	return err
+}
+
 // Resubmit accepts a user's payment that the node had accepted before, for example before a restart. If the mempool
 // rejects it, the node tries again later. A payment that the node already keeps does not replace a transaction in
 // the mempool.

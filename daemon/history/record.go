@@ -35,6 +35,9 @@ const (
 	// Deviated means that a Byzantine node misbehaved. Why describes the misbehaviour; a node records each kind at
 	// most once between two Turn records. Height is the false height that the node claimed, if any.
 	Deviated Kind = "deviated"
+	// Attack means that the attack of a double-spending node has reached the stage in Why, or that the node has heard of
+	// the purchase. ID is the refund. By is the purchase, if the node knows it.
+	Attack Kind = "attack"
 )
 
 // Kinds of records that a node writes if the network has validators. After each start, it records their state again.
@@ -69,6 +72,13 @@ const (
 	Invalidate = "invalidate" // the user declared the block invalid, and thereby also its descendants
 	Reconsider = "reconsider" // the user declared the block and its descendants valid again
 	Prefer     = "prefer"     // the user chose the branch that contains the block over other branches with equal work
+)
+
+// Values of Why in records of kind Attack.
+const (
+	Secret    = "secret"    // the node mines a secret branch with the refund
+	Published = "published" // the node has published that branch
+	Abandoned = "abandoned" // the node has given it up
 )
 
 // Values of Is in records of kind Peer.
