@@ -207,7 +207,7 @@ func trips() int64 {
 func news() int64 {
 	n := live.News()
 	if secret {
-		n.Done = []sim.EventUpdate{}
+		n.Done, n.Told = n.Done[:0], n.Told[:0]
 		for i := range n.Nodes {
 			n.Nodes[i].Behaviour, n.Nodes[i].Power = "", 0
 		}

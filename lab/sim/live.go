@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
+	"cairn/lab/summary"
 )
 
 // Live is a run that a user controls. Its time advances only while Pass is called, and the user can add events
@@ -35,6 +36,8 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 		l.lastPayment = max(l.lastPayment, s.Events[i].Payment.Number())
 	}
 	p.n.sent = l.recordGossipTrip
+	l.summary = summary.New(p.rec.labLines[0].Nodes)
+	p.rec.added = l.recordSentences
 	p.applied = l.recordEvent
 	p.n.connectionChanged = l.recordConnection
 	for _, e := range p.n.edges {

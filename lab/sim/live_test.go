@@ -146,7 +146,8 @@ func TestManualEventsWithoutEffectAreRejected(t *testing.T) {
 // The updates from many small steps add up to the update from a single call at the end.
 func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node6 pays node2 1\n" +
-		"at 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4\nat 200s start node4\nat 4m stop node3"
+		"at 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4\nat 200s start node4\nat 4m stop node3\n" +
+		"at 130s turn node2 selfish"
 	// Each entry is a line, because the order of simultaneous entries does not matter.
 	play := func(step int64) (lines []string) {
 		l := open(t, text, 3)
@@ -154,7 +155,8 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 			l.pass(t, l.Now()+step)
 			n := l.News()
 			lines = slices.Concat(lines, jsonLines(t, n.Blocks), jsonLines(t, n.Moves), jsonLines(t, n.Txs),
-				jsonLines(t, n.Holds), jsonLines(t, n.Done), jsonLines(t, n.Arrivals), jsonLines(t, n.Connections))
+				jsonLines(t, n.Holds), jsonLines(t, n.Done), jsonLines(t, n.Arrivals), jsonLines(t, n.Connections),
+				jsonLines(t, n.Told))
 		}
 		slices.Sort(lines)
 		return lines

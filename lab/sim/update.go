@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/daemon/history"
 	"cairn/lab/scenario"
+	"cairn/lab/summary"
 	"cairn/node/finality"
 	"cairn/node/mempool"
 )
@@ -26,6 +27,8 @@ type Update struct {
 	Nodes []NodeUpdate  `json:"nodes"` // current state of every node
 	Links []LinkUpdate  `json:"links"` // current state of every link
 	Done  []EventUpdate `json:"done"`  // events that were applied, except payments
+
+	Told []summary.Sentence `json:"told"` // new sentences that describe what Byzantine nodes do
 
 	// payments that have entered a mempool, each with the time, the index of the node, and the number of the payment.
 	// Payments are numbered from 0 in the order of Txs, across all calls of News.
@@ -148,6 +151,8 @@ type updateState struct {
 
 	connections []ConnectionUpdate // changes that News has not returned yet
 	finality    []FinalityUpdate   // likewise
+	told        []summary.Sentence // likewise
+	summary     *summary.Summary
 }
 
 // stop is the time at which a node stopped, which its own history does not record.
@@ -252,6 +257,14 @@ func (l *Live) recordFinality(h *host) {
 	}
 }
 
+// recordSentences passes a node's new record to the summary, and keeps the resulting sentences for News.
+func (l *Live) recordSentences(node int, e history.Entry) {
+	line := *e.Record // nodes share records, which therefore have no time
+	line.Time = e.Time
+	l.summary.Add(node, &line)
+	l.told = append(l.told, l.summary.Update(e.Time)...)
+}
+
 // recordStops notes the nodes that have stopped since its last call.
 func (l *Live) recordStops() {
 	for i, h := range l.p.n.hosts {
@@ -268,11 +281,12 @@ func (l *Live) News() *Update {
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
 		Holds: [][2]string{}, Links: []LinkUpdate{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
 		Arrivals: [][3]int64{}, Connections: append([]ConnectionUpdate{}, l.connections...),
-		Finality: append([]FinalityUpdate{}, l.finality...),
+		Finality: append([]FinalityUpdate{}, l.finality...), Told: append([]summary.Sentence{}, l.told...),
 	}
 	l.done = nil
 	l.connections = nil
 	l.finality = nil
+	l.told = nil
 	if len(l.places) == 0 {
 		l.addBlockToUpdate(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -348,11 +362,8 @@ func (l *Live) addTipMoves(t *Update, node int) {
 	add := func(at, tip int64) { t.Moves = append(t.Moves, [3]int64{at, int64(node), tip}) }
 	addRecords := func(lines []history.Entry) {
 		for _, r := range lines {
-			switch {
-			case r.Kind == history.Start:
-				add(r.Time, l.places[*r.Tip])
-			case r.Kind == history.Tip && len(r.Apply) > 0:
-				add(r.Time, l.places[r.Apply[len(r.Apply)-1]])
+			if r.Kind == history.Start || r.Kind == history.Tip {
+				add(r.Time, l.places[l.p.rec.tipAfter(r.Record)])
 			}
 		}
 	}

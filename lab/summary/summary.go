@@ -21,6 +21,15 @@ type Sentence struct {
 	Kind  string `json:"kind,omitempty"`  // banned, waiting, deviating or honest
 	Brief string `json:"brief,omitempty"` // if it is waiting, the text without what the node needs
 	Needs string `json:"needs,omitempty"` // if it is waiting, what the node needs before it can deviate
+
+	Attack *Attack `json:"attack,omitempty"` // if the sentence describes the attack of a double-spending node
+}
+
+// Attack is the state of a node's attempt to undo its purchase.
+type Attack struct {
+	Stage    string      `json:"stage"`              // secret, published or abandoned
+	Refund   chain.Hash  `json:"refund"`             // payment that the node's own branch contains
+	Purchase *chain.Hash `json:"purchase,omitempty"` // nil unless the node has heard of another payment with the same coin
 }
 
 // The kinds of sentences.
@@ -34,7 +43,7 @@ const (
 const (
 	banShown = 60_000 // minimum time in milliseconds for which sentences mention a ban, even if the ban was shorter
 	sameBan  = 5_000  // one sentence mentions all bans of a node within this time after the first one, in milliseconds
-	maxKept  = 500    // maximum number of sentences to keep, and of blocks to keep for each node
+	maxKept  = 500    // maximum number of sentences to keep, and minimum number of blocks
 )
 
 // Summary turns the records of a network's nodes into sentences that say what happened to the nodes.
@@ -42,19 +51,27 @@ type Summary struct {
 	nodes     []node
 	index     map[string]int     // index of each node in nodes, by name and by peer id
 	holders   map[chain.Hash]int // for each block, the index of the only node that has it, or the constant shared if several nodes have it
+	blocks    []chain.Hash       // keys of holders, oldest first
+	subjects  []int              // indexes of the nodes that have ever been Byzantine or banned, in ascending order
 	sentences []Sentence
 }
 
 const shared = -1
 
 type node struct {
-	name      string
+	name string
+	role
+	ban      ban
+	sentence string // current sentence about the node; "" if there is none
+}
+
+// role is what a node has done since it got its behaviour.
+type role struct {
 	behaviour scenario.Behaviour
 	deviated  bool
 	claimed   uint64       // height that the node falsely claims to have; 0 if it claims none
-	best      []chain.Hash // newest blocks of the node's best chain, in ascending order
-	ban       ban
-	sentence  string // current sentence about the node; "" if there is none
+	attack    *Attack      // nil unless the node is double-spending, and has a refund
+	best      []chain.Hash // newest blocks of the best chain, in ascending order; empty if the node is honest
 }
 
 type ban struct {
@@ -68,7 +85,7 @@ type ban struct {
 func New(nodes []history.Participant) *Summary {
 	s := &Summary{index: map[string]int{}, holders: map[chain.Hash]int{}}
 	for i, n := range nodes {
-		s.nodes = append(s.nodes, node{name: n.Name, behaviour: scenario.Honest})
+		s.nodes = append(s.nodes, node{name: n.Name, role: role{behaviour: scenario.Honest}})
 		s.index[n.Name], s.index[n.Peer] = i, i
 	}
 	return s
@@ -80,33 +97,54 @@ func (s *Summary) Add(i int, r *history.Record) {
 	n := &s.nodes[i]
 	switch r.Kind {
 	case history.Start:
-		n.behaviour = scenario.Honest
+		n.role = role{behaviour: scenario.Honest}
 	case history.Turn:
-		n.behaviour, n.deviated, n.claimed = scenario.Behaviour(r.Why), false, 0
+		n.role = role{behaviour: scenario.Behaviour(r.Why)}
+		s.addSubject(i)
 	case history.Deviated:
 		n.deviated, n.claimed = true, cmp.Or(r.Height, n.claimed)
+	case history.Attack:
+		n.attack = &Attack{Stage: r.Why, Refund: *r.ID, Purchase: r.By}
 	case history.Block, history.Heard:
 		s.recordBlockHolder(i, *r.ID)
 	case history.Tip:
-		n.best = append(n.best[:max(0, len(n.best)-len(r.Undo))], r.Apply...)
-		if len(n.best) > 2*maxKept {
-			for _, id := range n.best[:maxKept] {
-				delete(s.holders, id)
-			}
-			n.best = slices.Delete(n.best, 0, maxKept)
-		}
+		n.followTip(r)
 	case history.Peer:
 		if j, known := s.index[r.Who]; known && r.Is == history.Banned {
 			s.nodes[j].ban.recordBanByNode(n.name, r)
+			s.addSubject(j)
 		}
+	}
+}
+
+func (s *Summary) addSubject(i int) {
+	if at, found := slices.BinarySearch(s.subjects, i); !found {
+		s.subjects = slices.Insert(s.subjects, at, i)
+	}
+}
+
+func (r *role) followTip(move *history.Record) {
+	if r.behaviour == scenario.Honest {
+		return
+	}
+	r.best = append(r.best[:max(0, len(r.best)-len(move.Undo))], move.Apply...)
+	if len(r.best) > 2*maxKept {
+		r.best = slices.Delete(r.best, 0, maxKept)
 	}
 }
 
 func (s *Summary) recordBlockHolder(i int, id chain.Hash) {
 	if only, known := s.holders[id]; !known {
 		s.holders[id] = i
+		s.blocks = append(s.blocks, id)
 	} else if only != i {
 		s.holders[id] = shared
+	}
+	if len(s.blocks) > 2*maxKept {
+		for _, old := range s.blocks[:maxKept] {
+			delete(s.holders, old)
+		}
+		s.blocks = slices.Delete(s.blocks, 0, maxKept)
 	}
 }
 
@@ -133,10 +171,10 @@ func (s *Summary) countWithheldBlocks(i int) (count int) {
 	return count
 }
 
-// Sentences updates the sentences about all nodes to the given time, in Unix milliseconds, and returns them, oldest
-// first. If a node has become honest again, there is a sentence about that too.
-func (s *Summary) Sentences(now int64) []Sentence {
-	for i := range s.nodes {
+// Update updates the sentences about all nodes to the given time, in Unix milliseconds, and returns the new ones. If a
+// node has become honest again, there is a sentence about that too.
+func (s *Summary) Update(now int64) (news []Sentence) {
+	for _, i := range s.subjects {
 		n := &s.nodes[i]
 		said := s.describeNode(i, now)
 		if said.Text == n.sentence {
@@ -147,17 +185,24 @@ func (s *Summary) Sentences(now int64) []Sentence {
 			said = Sentence{Kind: honest, Text: n.name + " is honest again."}
 		}
 		said.At, said.Nodes = now, append([]string{n.name}, said.Nodes...)
-		s.sentences = append(s.sentences, said)
+		news = append(news, said)
 	}
+	s.sentences = append(s.sentences, news...)
 	if len(s.sentences) > maxKept {
 		s.sentences = slices.Delete(s.sentences, 0, maxKept/2)
 	}
+	return news
+}
+
+// Sentences calls Update, and returns the latest sentences, oldest first.
+func (s *Summary) Sentences(now int64) []Sentence {
+	s.Update(now)
 	return slices.Clone(s.sentences)
 }
 
 // Current returns one sentence about each node that is currently Byzantine or banned.
 func (s *Summary) Current(now int64) (list []string) {
-	s.Sentences(now)
+	s.Update(now)
 	for i := range s.nodes {
 		if s.nodes[i].sentence != "" {
 			list = append(list, s.nodes[i].sentence)
@@ -193,15 +238,30 @@ func (s *Summary) describeNode(i int, now int64) Sentence {
 	if m.Strategy {
 		is += " a mining strategy"
 	}
-	if !n.deviated {
+	if !n.deviated && n.attack == nil {
 		brief := fmt.Sprintf("%s is %s, but acts like an honest node so far", n.name, is)
 		return Sentence{Kind: waiting, Text: fmt.Sprintf("%s: it needs %s.", brief, m.Needs), Brief: brief + ".", Needs: m.Needs}
 	}
-	does := m.Does
-	if withheld := s.countWithheldBlocks(i); withheld > 0 && m.Withholds {
-		does = "is withholding " + english.Plural(withheld, "block", "blocks")
-	} else if n.claimed > 0 {
-		does = fmt.Sprintf("claims height %d, but has not shown the work", n.claimed)
+	return Sentence{Kind: deviating, Text: fmt.Sprintf("%s is %s: it %s.", n.name, is, s.describeDeviation(i, m)), Attack: n.attack}
+}
+
+// describeDeviation completes the sentence "it …" about a node that has deviated.
+func (s *Summary) describeDeviation(i int, m scenario.Misbehaviour) string {
+	n := &s.nodes[i]
+	withheld := s.countWithheldBlocks(i)
+	switch a := n.attack; {
+	case a != nil && a.Stage == history.Published:
+		return "has published its secret branch"
+	case a != nil && a.Stage == history.Abandoned:
+		return "has given up its secret branch"
+	case a != nil && a.Purchase == nil:
+		return "keeps its payment secret"
+	case withheld > 0 && m.Withholds:
+		return "is withholding " + english.Plural(withheld, "block", "blocks")
+	case a != nil:
+		return "mines a secret branch without its purchase"
+	case n.claimed > 0:
+		return fmt.Sprintf("claims height %d, but has not shown the work", n.claimed)
 	}
-	return Sentence{Kind: deviating, Text: fmt.Sprintf("%s is %s: it %s.", n.name, is, does)}
+	return m.Does
 }

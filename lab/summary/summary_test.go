@@ -62,3 +62,24 @@ func TestSummaryDescribesByzantineNodeAndItsBan(t *testing.T) {
 		t.Errorf("the first sentence is %+v", first)
 	}
 }
+
+func TestSummaryFollowsStagesOfAttack(t *testing.T) {
+	s := New([]history.Participant{{Name: "eve"}})
+	refund, purchase := &chain.Hash{1}, &chain.Hash{2}
+	s.Add(0, &history.Record{Kind: history.Turn, Why: "double-spending"})
+	for _, c := range []struct {
+		Attack
+		does string
+	}{
+		{Attack{history.Secret, *refund, nil}, "keeps its payment secret"},
+		{Attack{history.Secret, *refund, purchase}, "mines a secret branch without its purchase"},
+		{Attack{history.Published, *refund, purchase}, "has published its secret branch"},
+		{Attack{history.Abandoned, *refund, purchase}, "has given up its secret branch"},
+	} {
+		s.Add(0, &history.Record{Kind: history.Attack, Why: c.Stage, ID: refund, By: c.Purchase})
+		news := s.Update(1)
+		if len(news) != 1 || news[0].Text != "eve is double-spending: it "+c.does+"." || *news[0].Attack != c.Attack {
+			t.Errorf("after %+v, the new sentences are %+v", c.Attack, news)
+		}
+	}
+}
