@@ -51,6 +51,22 @@ func TestLabTurnsNodeWhoseGenesisCoinsAreSpent(t *testing.T) {
 	}
 }
 
+func TestSendSaysThatDoubleSpendingNodeKeepsPaymentSecret(t *testing.T) {
+	a := newLabAuditor(newSlowUser(t, "runs a lab"))
+	a.run("lab", "turn", "node3", "double-spending", "--dir", a.labDir)
+	a.until("node3 is double-spending", func() bool {
+		return strings.Contains(a.run("lab", "status", "--dir", a.labDir), "acts like an honest node")
+	})
+	for node, isSecret := range map[string]bool{"node1": false, "node3": true} {
+		r := a.try("lab", "send", "5", "--from", node, "--dir", a.labDir)
+		if r.Code != exitOK || strings.Contains(r.Err, "node3 is double-spending") != isSecret {
+			t.Errorf("a payment from %s exits with %d: %s", node, r.Code, r.Err)
+		}
+	}
+	a.run("lab", "turn", "node3", "honest", "--dir", a.labDir)
+	a.until("both payments wait", func() bool { return len(a.waitingOn("node2")) == 2 })
+}
+
 func TestLabNamesABanThatOutlastsItsCause(t *testing.T) {
 	a := newLabAuditor(newSlowUser(t, "runs a lab"))
 	a.run("lab", "turn", "node3", "spamming", "--dir", a.labDir)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"cairn/cmd/internal/localnode"
 	"cairn/lab/scenario"
 )
 
@@ -24,16 +23,8 @@ type LabCure struct {
 // LabCure asks the lab of the target's node about the peers with the given ids, or about all if there are none. The
 // result has no commands if the node is in no lab, the lab does not answer in time, or no fault separates them.
 func (t Target) LabCure(peers []string, timeout time.Duration) LabCure {
-	dir, err := t.Dir()
-	if err != nil {
-		return LabCure{}
-	}
-	l, err := t.nearestLab()
-	if err != nil {
-		return LabCure{}
-	}
-	self := slices.IndexFunc(l.Nodes, func(n localnode.Node) bool { return n.Is(dir) })
-	if self < 0 {
+	l, self, found := t.ownLab()
+	if !found {
 		return LabCure{}
 	}
 	var network labNetwork
