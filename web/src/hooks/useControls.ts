@@ -129,8 +129,10 @@ function paymentEvent(
     .filter((side) => !side.some((i) => name(i) === from))
     .flat()
     .map(name)
-  const helper = Object.entries(faults?.behaviours ?? {}).find(
-    ([, is]) => is === 'equivocating' || is === 'double-spending',
-  )?.[0]
+  const behaviours = faults?.behaviours ?? {}
+  const helper =
+    behaviours[from] === 'double-spending'
+      ? from // such a node takes only its own payment for a refund
+      : Object.keys(behaviours).find((node) => behaviours[node] === 'equivocating')
   return `${event} with the coin of ${first} via ${other.includes(to) ? to : (other[0] ?? helper ?? to)}`
 }

@@ -144,6 +144,18 @@ export function linksOf(network: Network, faults: Faults, at: number | 'live'): 
   })
 }
 
+/** Returns the nodes, without guests, whose messages reach a node at a time, or undefined if that is not recorded. */
+export function sendersTo(network: Network, name: string, at: number | 'live'): string[] | undefined {
+  const self = network.nodes.findIndex((n) => n.name === name)
+  const links = linksOf(network, faultsAt(network, at) ?? noFaults, at).filter((l) => l.ends.includes(self))
+  if (links.some((l) => l.state === 'unrecorded')) return undefined
+  return links.flatMap((link) => {
+    const other = link.ends.find((end) => end !== self)!
+    const { name: sender, via } = network.nodes[other]
+    return link.state === 'off' || isCutFrom(link, other) || via ? [] : sender
+  })
+}
+
 /**
  * Returns the groups of nodes that can still reach each other, as node indexes. There is one group unless the network
  * is partitioned.

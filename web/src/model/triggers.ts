@@ -1,7 +1,7 @@
 // Suggests events that trigger a Byzantine node's behaviour, such as a payment by the victim of a censoring node.
 import type { Network } from '../sources/source'
 import type { Store } from './store'
-import { behaviourOf, ownNodes } from './topology'
+import { behaviourOf, isStopped, ownNodes, sendersTo } from './topology'
 
 export interface Trigger {
   label: string
@@ -11,14 +11,20 @@ export interface Trigger {
 const one = 'as #1'
 const rival = 'as #2 with the coin of #1'
 
-export function triggerFor(store: Store, network: Network, name: string, behaviour: string): Trigger | undefined {
+/** `isWaiting` says whether the node has acted honestly so far. */
+export function triggerFor(store: Store, network: Network, name: string, isWaiting: boolean): Trigger | undefined {
   const { faults } = network
-  const [kind, victim] = behaviourOf(network, name, behaviour)
-  const [a, b, ...more] = ownNodes(network)
+  const [kind, victim] = behaviourOf(network, name, faults.behaviours[name])
+  const others = ownNodes(network)
     .map((n) => n.name)
-    .filter((n) => n !== name && n !== victim && !faults.down.includes(n) && !faults.paused.includes(n))
+    .filter((n) => n !== name && n !== victim && !isStopped(faults, n))
+  const [a, b] = others
   const doubleSpend = (first: string, second: string) => [`${name} pays ${first}`, `${name} pays ${second}`]
   if (!a) return undefined
+  // An eclipsing node deviates with the first block, whether or not its victim still hears the others.
+  if (kind === 'eclipsing' && sendersTo(network, victim, 'live')?.some((sender) => sender !== name))
+    return { label: `Cut ${victim} off from the others`, events: [`cut ${victim} | ${others.join(' ')}`] }
+  if (!isWaiting) return undefined
   switch (kind) {
     case 'equivocating': {
       if (!b || faults.links.length > 0) return undefined
@@ -36,13 +42,6 @@ export function triggerFor(store: Store, network: Network, name: string, behavio
         label: `Pay from ${victim}`,
         events: [`${victim} pays ${a} 5 ${one}`],
       }
-    case 'eclipsing':
-      return faults.links.some((l) => l.cut && l.from === victim)
-        ? undefined
-        : {
-            label: `Cut ${victim} off from the others`,
-            events: [`cut ${victim} | ${[a, b, ...more].filter(Boolean).join(' ')}`],
-          }
   }
   return undefined
 }

@@ -9,7 +9,7 @@ export type ScenarioInfo = SimAbout & { exercise?: Exercise }
 export type TimedEvent = SimTimedEvent
 
 /** The number of entries of each list that have been sent to the page. */
-export type SentCounts = { [list in 'blocks' | 'moves' | 'txs' | 'holds' | 'done' | 'connections']: number }
+export type SentCounts = { [list in 'blocks' | 'moves' | 'txs' | 'holds' | 'done' | 'connections' | 'told']: number }
 
 /** A message from the worker to the page. */
 export type WorkerMessage =
@@ -42,7 +42,7 @@ const reportInterval = 60 // minimum real time between two updates to the page, 
 const virtualStep = 250 // virtual time to simulate in one call, in ms
 const snapshotIntervalPerMB = 60 // ms of computation between two snapshots, per MB of memory
 const snapshotBudget = 24 * 2 ** 20 // maximum size of all compressed snapshots, in bytes
-export const nothingSent: SentCounts = { blocks: 0, moves: 0, txs: 0, holds: 0, done: 0, connections: 0 }
+export const nothingSent: SentCounts = { blocks: 0, moves: 0, txs: 0, holds: 0, done: 0, connections: 0, told: 0 }
 
 export class Driver {
   private engine?: Engine

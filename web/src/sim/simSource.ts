@@ -37,6 +37,7 @@ import {
   type FaultChange,
   type Faults,
   type Hop,
+  type LogEntry,
   type Network,
   type RpcCall,
   type ScenarioEditing,
@@ -105,6 +106,7 @@ export class SimSource implements Source {
   private paymentList: Payment[] = [] // the values of `payments`, in the order of arrival
   private spenders = new Map<string, Payment[]>() // maps a payment's ID to the payments that spend its outputs
   private past: FaultChange[] = []
+  private told: LogEntry[] = []
   private connectionChanges: SimConnectionUpdate[] = []
   private connections: ConnectionLogs = new Map() // the same changes, by link
   private finality: FinalityLog[] = [] // by node
@@ -232,6 +234,7 @@ export class SimSource implements Source {
       p.returns &&= p.returns.filter(({ at }) => at <= now)
     }
     this.past.length = sent.done
+    this.told.length = sent.told
     const kept = this.connectionChanges.slice(0, sent.connections)
     this.connectionChanges = []
     this.connections = new Map()
@@ -252,6 +255,7 @@ export class SimSource implements Source {
     this.addFinality(update)
     this.addPayments(update)
     this.addConnections(update.connections)
+    this.told.push(...update.told)
     for (const event of update.done)
       this.past.push({ at: event.at, text: event.text, effect: event.effect, faults: this.faults(event) })
     const { names, misbehaviours, addresses, exercise } = this.info!
@@ -264,6 +268,7 @@ export class SimSource implements Source {
       faults: this.faults(update),
       past: this.past,
       behaviours: misbehaviours,
+      told: this.told,
       scenario: this.scenarioState(),
       labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
     }

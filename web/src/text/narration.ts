@@ -34,6 +34,7 @@ import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
 import { t, tn } from './catalogue'
+import { describeEffect } from './effects'
 import { formatHashRate, formatNumber, plural, sentence } from './format'
 import { chainStatus, conflictStatus, distantNote, names, sharedBlocks, unrecordedNodes } from './status'
 import { currentStall } from './warnings'
@@ -171,43 +172,6 @@ function narratePartition(store: Store, network: Network, faults: Faults): Narra
   }
 }
 
-const attackResults = {
-  open: 'If its branch wins, the purchase is undone.',
-  won: 'Its branch has won, and the purchase is undone.',
-  lost: 'The attack has failed: its own chain contains the purchase.',
-}
-
-type AttackState = keyof typeof attackResults
-
-/** Returns the state of a node's attack. Only the purchase tells it, because the node may never relay the rival. */
-function attackState(store: Store, network: Network, name: string): AttackState {
-  const { timeline } = store
-  const at = store.time()
-  const payments = userPayments(store)
-  const since = lastTurn(network, name, at)
-  const purchases = payments
-    .filter((p) => p.seen >= since && paymentText(timeline, p.id).from === name)
-    .map((p) => payments.findLast((first) => first === p || timeline.rivals(p.id).includes(first.id))!)
-  const heard = timeline.nodes().filter((p) => timeline.stateAt(p, at).known)
-  const depths = purchases.map(({ id }) => heard.map((p) => timeline.depthOn(id, p, at) ?? 0))
-  if (depths.flat().length === 0) return 'open'
-  if (depths.some((list) => list.every((d) => d < 0))) return 'won'
-  return depths.flat().every((d) => d > 0) ? 'lost' : 'open'
-}
-
-/** The consequence of each Byzantine behaviour, as a sentence. */
-const effects: { [kind: string]: (facts: { victim: string; attack: () => AttackState }) => string } = {
-  selfish: () => 'As soon as the others catch up, it publishes its branch, and their work is lost.',
-  withholding: () => 'Without that payment, the others cannot check the block, so they do not build on it.',
-  equivocating: () => 'Only one payment of a coin can last: the one on the branch that wins.',
-  lying: () => 'The others count only work that they have checked.',
-  spamming: () => 'Its peers ban it as soon as they receive an invalid payment.',
-  censoring: ({ victim }) => `Other miners still include them, so ${victim} only waits longer.`,
-  eclipsing: ({ victim }) => `${victim} follows its own branch until it hears of one with more work.`,
-  'double-spending': ({ attack }) => attackResults[attack()],
-  'double-voting': () => 'Rival blocks can become final only if a third of the validators or more do so.',
-}
-
 /** Describes the running Byzantine node that was active last. This takes precedence over calling its branch a fork. */
 function narrateByzantine(store: Store, network: Network, faults: Faults): Narration | undefined {
   const at = store.time()
@@ -223,7 +187,10 @@ function narrateByzantine(store: Store, network: Network, faults: Faults): Narra
   const entry = lastEntry(name)
   const pair = kind === 'equivocating' && latestDoubleSpend(store, userPayments(store))
   // Real nodes do not log their own equivocation, because the payments were submitted to other nodes.
-  const twice = pair && paymentText(store.timeline, pair[0]).from === name
+  const twice =
+    pair &&
+    paymentText(store.timeline, pair[0]).from === name &&
+    store.timeline.seen.get(pair[1])! >= lastTurn(network, name, at)
   const last = entry?.kind === 'honest' || twice ? undefined : entry
   const text = last
     ? named(last.text)
@@ -241,23 +208,19 @@ function narrateByzantine(store: Store, network: Network, faults: Faults): Narra
       action: other && { kind: 'from', peer: other },
     }
   }
-  if (last?.brief) {
-    const trigger = store.view.at === 'live' && store.source.applyEvent && triggerFor(store, network, name, behaviour)
-    return {
-      text: last.brief,
-      detail: named(`It needs ${last.needs}.`),
-      severity: 'watch',
-      action: trigger ? { kind: 'do', ...trigger } : undefined,
-    }
-  }
-  const attack = () => attackState(store, network, name)
+  const canAct = store.view.at === 'live' && store.source.applyEvent
+  const trigger = canAct && triggerFor(store, network, name, !!last?.brief)
+  const action = trigger ? { kind: 'do' as const, ...trigger } : undefined
+  if (last?.brief) return { text: last.brief, detail: named(`It needs ${last.needs}.`), severity: 'watch', action }
   const detail =
-    last?.kind === 'banned' ? `${name} is ${kind}: it ${does}.` : (effects[kind]?.({ victim, attack }) ?? '')
+    last?.kind === 'banned'
+      ? `${name} is ${kind}: it ${does}.`
+      : describeEffect(kind, { store, network, name, victim, attack: last?.attack })
   return {
     text,
     detail,
     severity: 'watch',
-    action: withheldCount > 0 && other ? { kind: 'from', peer: other } : undefined,
+    action: action ?? (withheldCount > 0 && other ? { kind: 'from', peer: other } : undefined),
   }
 }
 

@@ -35,7 +35,7 @@ function groupByBranch(states: Side[]): Side[] {
 }
 
 /** Lists the names of a few nodes, or counts many. */
-const listNodes = (list: string[], most = 4): string =>
+export const listNodes = (list: string[], most = 4): string =>
   list.length > most ? tn('{n} node', '{n} nodes', list.length) : formatList(list)
 export const names = (peers: Peer[], most?: number): string =>
   listNodes(

@@ -140,23 +140,6 @@ test('a side has no voters from before its cut or its stall', () => {
   }
 })
 
-test('the heading says how the attack of a double-spending node has ended', async () => {
-  const payments = [
-    { from: 'eve', to: 'ann', coin: 'c', block: 'a1', memo: 'P1' },
-    { from: 'eve', to: 'eve', coin: 'c', block: 'b1', memo: 'P2' },
-  ]
-  for (const [ann, eve, detail] of [
-    ['a2', 'b2', 'If its branch wins, the purchase is undone.'],
-    ['b2', 'b2', 'Its branch has won, and the purchase is undone.'],
-    ['a2', 'a2', 'The attack has failed: its own chain contains the purchase.'],
-  ]) {
-    const nodes = [`ann ${ann}`, `eve ${eve}`]
-    const store = storeOfStory({ lab: true, branches: ['g a1 a2', 'g b1 b2'], nodes, payments })
-    addFaults(store, { behaviours: { eve: 'double-spending' } })
-    assert.equal((await settled(store, () => narrate(store, store.source.network))).detail, detail)
-  }
-})
-
 test('a payment keeps its last verdict when all nodes stop, or the lab ends', async () => {
   const payments = ['b1', 'a1'].map((block) => ({ from: 'ann', to: 'ben', coin: 'c', block }))
   const branches = ['g a1 a2 a3 a4 a5 a6 a7', 'g b1']

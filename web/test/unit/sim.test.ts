@@ -7,16 +7,14 @@ import { gzipSync } from 'node:zlib'
 import { search } from '../../src/model/search'
 import { Store } from '../../src/model/store'
 import { Timeline } from '../../src/model/timeline'
-import { Driver, type Command, type WorkerMessage } from '../../src/sim/driver'
-import { compile } from '../../src/sim/engine'
 import { decodeRun, encodeRun } from '../../src/sim/runLink'
-import { SimSource } from '../../src/sim/simSource'
+import type { SimSource } from '../../src/sim/simSource'
 import type { TimelineUpdate, TxDepths } from '../../src/sources/rpcTypes'
 import { cairnPath, historyHash } from '../helpers/cairn'
+import { simulatorPath, startSimulator } from '../helpers/simulator'
 
 const file = (name: string) => new URL(`../../../${name}`, import.meta.url).pathname
-const program = file('cmd/internal/labcmd/simulator.bin')
-assert.ok(existsSync(program) && existsSync(cairnPath), 'run make build first')
+assert.ok(existsSync(simulatorPath) && existsSync(cairnPath), 'run make build first')
 
 const scenario = `title "By hand"
 nodes ann ben cat dan eve fay
@@ -27,31 +25,7 @@ until 2h
 expect within 2m of the heal: all agree
 `
 
-/** Starts a SimSource whose driver runs in this process, with a fake clock. `pass` advances virtual time by `ms`. */
-async function start() {
-  let now = 0
-  const post = (data: WorkerMessage) => worker.onmessage!({ data } as MessageEvent)
-  const driver = new Driver(post, () => now)
-  const worker = {
-    postMessage: (command: Command) =>
-      void driver.enqueue(command).then(
-        (value) => post({ kind: 'answer', id: command.id, value }),
-        (e: Error) => post({ kind: 'answer', id: command.id, error: e.message }),
-      ),
-  } as Worker
-  const sim = new SimSource(worker)
-  await sim.begin({ scenario, seed: 7 }, await compile(readFileSync(program)))
-  await sim.time.setSpeed(100)
-  const pass = async (ms: number) => {
-    const until = driver['at'] + ms
-    while (driver['at'] < until) {
-      await new Promise(setImmediate) // let queued commands run first
-      now += Math.min(100, (until - driver['at']) / 100)
-      driver.tick()
-    }
-  }
-  return { sim, pass, worker, driver }
-}
+const start = () => startSimulator({ scenario, seed: 7 })
 
 /** Saves the run as a scenario. Returns the history hash that `cairn sim run` computes, and the one in the file. */
 async function histories(sim: SimSource): Promise<[string, string]> {
@@ -145,7 +119,7 @@ test('the compressed page and simulator total at most 4 MB', () => {
   const page = readdirSync(dist, { recursive: true, withFileTypes: true })
     .filter((f) => f.isFile())
     .map((f) => gzipSync(readFileSync(join(f.parentPath, f.name))).length)
-  const all = page.reduce((sum, size) => sum + size, readFileSync(program).length)
+  const all = page.reduce((sum, size) => sum + size, readFileSync(simulatorPath).length)
   assert.ok(all <= 4_000_000, `${all} bytes`)
 })
 
