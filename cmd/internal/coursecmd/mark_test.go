@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -92,17 +93,50 @@ func TestMarkPrintsMergedMarks(t *testing.T) {
 	inFolderWith(t, map[string]string{"class/ann/node.py": "", "class/ben/node.py": "", "class/cat/node.py": ""})
 	markClass(t, "none").ExpectAbsent(t, "only in")
 	list := filepath.Join("results", marksFile)
-	corrections := strings.NewReplacer("ann,0,unknown", "ann,5,fail", "ben,0,unknown", "ben,half,oral")
+	corrections := strings.NewReplacer("ann,0,unknown", "ann,5,fail", "ben,0,unknown", "ben,half,oral", "cat,0,unknown", "cat,0,ill")
 	testfile.Write(t, list, corrections.Replace(testfile.Text(t, list)))
 	if err := os.RemoveAll("class/cat"); err != nil {
 		t.Fatal(err)
 	}
 	const why = " files no command.txt: ask for the whole folder, as a ZIP file"
 	want := "student stages result next why ann 5 fail" + why + "; only in marks.csv; the new result is unknown:" + why[6:] +
-		" ben half oral" + why + " cat 0 unknown" + why + "; only in marks.csv"
+		" ben half oral" + why + " cat 0 ill" + why + "; only in marks.csv"
 	if got := strings.Join(strings.Fields(markClass(t, "none").Out), " "); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
+}
+
+func TestMarkRemovesUneditedRowsWithoutMarkWhenTheirFilesGo(t *testing.T) {
+	inFolderWith(t, map[string]string{
+		"class/Zoltan/node.py": "", "class/Álvaro.zip": "%PDF", "class/stray.pdf": "%PDF", "class/edited.pdf": "%PDF",
+		"class/marked/" + commandFile: "python3 node.py", "class/marked/node.py": pythonNode(t, `"block": on_block, `, ""),
+		"tuesday/ann/node.py": "",
+	})
+	mark := func(class string, want ...string) {
+		t.Helper()
+		cmdtest.Run(t, "course", "mark", class, "results", "--sandbox", "none", "--seeds", "1", "--timeout", "0").ExpectAbsent(t, "another row")
+		var got []string
+		for _, row := range testfile.Table(t, "results", marksFile) {
+			got = append(got, filepath.Base(row["file"]))
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("after marking %s, the rows are %q, want %q", class, got, want)
+		}
+	}
+	mark("tuesday", "ann")
+	mark("class", "ann", "Álvaro.zip", "edited.pdf", "marked", "stray.pdf", "Zoltan")
+	mark("class/marked", "ann", "Álvaro.zip", "edited.pdf", "marked", "stray.pdf", "Zoltan")
+	list := filepath.Join("results", marksFile)
+	testfile.Write(t, list, strings.Replace(testfile.Text(t, list), "\nedited.pdf,", "\nEdith,", 1))
+	for _, name := range []string{"Álvaro.zip", "edited.pdf", "marked", "stray.pdf"} {
+		if err := os.RemoveAll(filepath.Join("class", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Mkdir("class/Álvaro", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	mark("class", "ann", "edited.pdf", "marked", "Zoltan", "Álvaro")
 }
 
 func TestMarkKeepsTheFailureOfEachMark(t *testing.T) {

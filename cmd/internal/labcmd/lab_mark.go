@@ -67,6 +67,10 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	place, err := marks.NewPlace(args[0], target)
+	if err != nil {
+		return err
+	}
 	list, err := openList(target) // again, because the teacher may have saved the file in the meantime
 	if err != nil {
 		return err
@@ -74,7 +78,7 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
 		return err
 	}
-	students, kept := list.MergeRows(rows)
+	students, kept := list.MergeRows(rows, place)
 	if err := list.Save(env.Err, kept); err != nil {
 		return err
 	}
@@ -171,12 +175,12 @@ func studentLine(s *marks.Student, list string) []any {
 		right, chapters = fmt.Sprintf("%d of %d", p.Right(), len(lesson.Chapters)), fmt.Sprintf("%d of %d", p.Finished, len(lesson.Chapters))
 	}
 	var solved, notes []string
-	for _, r := range s.Rows {
-		switch best := s.Best(r.Exercise); {
+	for i := range s.Rows {
+		switch r := &s.Rows[i]; {
 		case r.Result == exercise.Solved && r.Exercise != marks.Lesson:
 			solved = append(solved, r.Exercise)
-		case r.Result == exercise.NotSolved && best.Result != exercise.Solved:
-			notes = append(notes, r.Exercise+": "+r.Why)
+		case r.Result == exercise.NotSolved && r == s.Best(r.Exercise):
+			notes = append(notes, r.Exercise+": "+r.Reason())
 		}
 	}
 	slices.Sort(solved)

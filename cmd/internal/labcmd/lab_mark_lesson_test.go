@@ -281,7 +281,10 @@ func TestLabMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 	}
 	saveIn(t, dir, "marks.csv", "")
 	markFile(t, dir, "later.txt", oneAnswer(t, "Eve", 5, true))
-	wantIn(t, dir, "grades.csv", "\nCy,1,1,1,", "\nEve,1,1,1,")
+	wantIn(t, dir, "grades.csv", "\nBo,5,", "\nBo,1,1,1,", "\nEve,1,1,1,")
+	if grades := testfile.Text(t, dir, "grades.csv"); strings.Count(grades, "\n") != 4 {
+		t.Errorf("want only the edited row, that of the other list and the new one:\n%s", grades)
+	}
 }
 
 func TestLabMarkKnowsStudentsByTheirAccounts(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"flag"
 	"fmt"
 	"html"
+	"io/fs"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -69,60 +71,93 @@ const otherAnswersNote = "has other closing answers"
 
 func marksInTerminal(out string) map[string]shownMarks {
 	shown := map[string]shownMarks{}
-	for _, m := range regexp.MustCompile(`(?m)^(\w+) +(\d) of 8 +(\d) of 8 *(safe(?: |$))?(.*)`).FindAllStringSubmatch(out, -1) {
-		shown[m[1]] = shownMarks{m[2], m[3], m[4] != "", strings.Contains(m[5], otherAnswersNote)}
+	for _, m := range regexp.MustCompile(`(?m)^(\pL+) +(\d) of 8 +(\d) of 8 *(safe(?: |$))?(.*)`).FindAllStringSubmatch(out, -1) {
+		addShown(shown, m[1], shownMarks{m[2], m[3], m[4] != "", strings.Contains(m[5], otherAnswersNote)})
 	}
 	return shown
 }
 
 func marksInPage(page string) map[string]shownMarks {
 	shown := map[string]shownMarks{}
-	row := regexp.MustCompile(`(?s)<bdi[^>]*>(\w+)<.*?<b>(\d)</b> of 8.*?(\d) of 8(.*?)</tbody>`)
+	row := regexp.MustCompile(`(?s)<bdi[^>]*>(\pL+)<.*?<b>(\d)</b> of 8.*?(\d) of 8(.*?)</tbody>`)
 	for _, m := range row.FindAllStringSubmatch(html.UnescapeString(page), -1) {
 		safe := strings.Split(m[4], "<td")[2] // after the rest of the lesson's cell, and that of undo-2
-		shown[m[1]] = shownMarks{m[2], m[3], strings.Contains(safe, "✓"), strings.Contains(m[4], otherAnswersNote)}
+		addShown(shown, m[1], shownMarks{m[2], m[3], strings.Contains(safe, "✓"), strings.Contains(m[4], otherAnswersNote)})
 	}
 	return shown
 }
 
-func marksInGrades(rows []map[string]string) map[string]shownMarks {
+// addShown adds a student's marks. If an output has her twice, she gets another name, which no comparison expects.
+func addShown(shown map[string]shownMarks, name string, m shownMarks) {
+	if _, found := shown[name]; found {
+		name += " again"
+	}
+	shown[name] = m
+}
+
+// tableRow has the cells of a row by their titles.
+type tableRow = map[string]string
+
+const studentTitle = "\ufeffstudent"
+
+func marksInGrades(rows []tableRow) map[string]shownMarks {
 	shown := map[string]shownMarks{}
 	for _, r := range rows {
-		shown[r["\ufeffstudent"]] = shownMarks{
+		addShown(shown, r[studentTitle], shownMarks{
 			r["closing questions right"], r["chapters finished"], r["safe"] == "1", strings.Contains(r["note"], otherAnswersNote),
-		}
+		})
 	}
 	return shown
 }
 
-func marksInList(rows []map[string]string) map[string]shownMarks {
-	shown := map[string]shownMarks{}
+// marksInList returns the marks in the rows of one student.
+func marksInList(rows []tableRow) (m shownMarks) {
 	for _, r := range rows {
-		m := shown[r["\ufeffstudent"]]
 		if r["exercise"] == "safe" {
 			m.solvesSafe = r["result"] == "solved"
-		} else {
-			right := 0
-			for i := range lesson.Chapters {
-				right += strings.Count(r[fmt.Sprint("closing answer ", i+1)], "1")
-			}
-			m.right, m.chapters, m.hasOtherAnswers = fmt.Sprint(right), r["chapters finished"], r["other answers in"] != ""
+			continue
 		}
-		shown[r["\ufeffstudent"]] = m
+		right := 0
+		for i := range lesson.Chapters {
+			right += strings.Count(r[fmt.Sprint("closing answer ", i+1)], "1")
+		}
+		m.right, m.chapters, m.hasOtherAnswers = fmt.Sprint(right), r["chapters finished"], r["other answers in"] != ""
 	}
-	return shown
+	return m
 }
+
+// pupil is the test's own books on a student.
+type pupil struct {
+	typed  string
+	number uint64
+
+	name      string // as the outputs must show it
+	handedIn  []version
+	corrected bool // whether the teacher has edited her marks
+
+	alias       string // her second name in the outputs, until the teacher corrects it
+	hasAlias    bool   // whether she has handed in early work under a second name
+	gradeEdited bool   // whether the teacher has edited a row of hers in grades.csv
+}
+
+func (p *pupil) aliasFile() string { return p.typed + "-alias.txt" }
+
+// owns reports whether a row of marks.csv is the student's.
+func (p *pupil) owns(r tableRow) bool { return r["number of the work"] == fmt.Sprint("#", p.number) }
 
 // markedClass is a teacher's folder, and the test's own books on it.
 type markedClass struct {
 	*testing.T
-	random    *rand.Rand
-	dir       string
-	handedIn  map[string][]version // by student
-	corrected map[string]bool      // the students whose rows the teacher has edited
+	random     *rand.Rand
+	dir        string
+	pupils     []*pupil
+	unreadable []string // the files that must have such a row
+	remarks    []string // what the teacher has written into grades.csv
+	otherList  []tableRow
 }
 
-// After each hand-in, overwritten or deleted file, and correction, all four outputs must show the same marks.
+// After each hand-in, each overwritten, renamed or deleted file, and each edit of a table, all four outputs must show
+// the same students with the same marks.
 func TestLabMarkOutputsAgreeAfterEveryStep(t *testing.T) {
 	first, last, err := cmdutil.SeedRange(*markSeeds)
 	if err != nil {
@@ -130,36 +165,90 @@ func TestLabMarkOutputsAgreeAfterEveryStep(t *testing.T) {
 	}
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			c := &markedClass{t, rand.New(rand.NewPCG(seed, 0)), t.TempDir(), map[string][]version{}, map[string]bool{}}
-			for range 30 {
-				c.check(c.step())
+			c := newMarkedClass(t, seed)
+			for range 45 {
+				c.step()
+				c.check(c.drawPlace())
 			}
 		})
 	}
 }
 
-// step changes the folder, and returns the file or folder to mark.
-func (c *markedClass) step() (place string) {
-	number := c.random.IntN(4)
-	name := []string{"Ann", "Ben", "Cy", "Di"}[number]
-	path := filepath.Join(c.dir, name+[]string{".txt", ".txt", "-again.txt"}[c.random.IntN(3)])
-	others := slices.DeleteFunc(must(filepath.Glob(filepath.Join(c.dir, "*.txt"))), func(p string) bool { return p == path })
-	switch action := c.random.IntN(8); {
-	case action == 0 && len(c.handedIn[name]) > 0:
-		c.correct(name)
-		return c.dir
-	case action == 1 && len(others) > 0:
-		c.Log("delete", path, os.Remove(path))
-		return c.dir
+// newMarkedClass returns a folder whose tables already have rows from another folder and from another list.
+func newMarkedClass(t *testing.T, seed uint64) *markedClass {
+	c := &markedClass{T: t, random: rand.New(rand.NewPCG(seed, 0)), dir: t.TempDir(), unreadable: []string{"elsewhere.pdf"}}
+	for i, name := range []string{"Ann", "Ben", "Cy"} {
+		c.pupils = append(c.pupils, &pupil{typed: name, name: name, number: uint64(i + 1)})
 	}
-	v := c.drawVersion(name)
-	c.Log("save", path, v)
-	testfile.Write(c.T, path, v.file(c.T, name, uint64(number+1)))
-	c.handedIn[name] = append(c.handedIn[name], v)
-	if c.random.IntN(3) == 0 {
-		return path
+	markFile(t, t.TempDir(), "ann.txt", oneAnswer(t, "Ann", 9, true), "--csv", filepath.Join(c.dir, "tuesday.csv"))
+	c.otherList = testfile.Table(t, c.dir, "grades.csv")
+	markFile(t, t.TempDir(), c.unreadable[0], "%PDF", "--csv", filepath.Join(c.dir, "marks.csv"))
+	return c
+}
+
+// step changes the folder or a table. It marks new files, so that the books are true whichever place is marked next.
+func (c *markedClass) step() {
+	p := c.pupils[c.random.IntN(len(c.pupils))]
+	actions := []func(*pupil){c.handIn, c.replaceUnreadable}
+	if len(p.handedIn) > 0 {
+		actions = append(actions, c.handIn, c.handIn, c.moveFile, c.correct, c.rename, c.rename, c.handInAsAlias, c.remove, c.editGrade)
+	}
+	actions[c.random.IntN(len(actions))](p)
+}
+
+// drawPlace returns the folder, or one of the hand-ins in it.
+func (c *markedClass) drawPlace() string {
+	files := must(fs.Glob(os.DirFS(c.dir), "*.txt"))
+	if len(files) > 0 && c.random.IntN(3) == 0 {
+		return filepath.Join(c.dir, files[c.random.IntN(len(files))])
 	}
 	return c.dir
+}
+
+func (c *markedClass) drawPath(p *pupil) string {
+	return filepath.Join(c.dir, p.typed+[]string{".txt", ".txt", "-again.txt"}[c.random.IntN(3)])
+}
+
+func (c *markedClass) handIn(p *pupil) {
+	path, v := c.drawPath(p), c.drawVersion(p.typed)
+	c.Log("save", path, v)
+	testfile.Write(c.T, path, v.file(c.T, p.typed, p.number))
+	p.handedIn = append(p.handedIn, v)
+	c.check([]string{path, c.dir}[c.random.IntN(2)])
+}
+
+// handInAsAlias saves work that is not ahead of the student's other work, under a name that is new to marks.csv.
+func (c *markedClass) handInAsAlias(p *pupil) {
+	alias := p.typed + "K"
+	if p.hasAlias || p.name == alias {
+		return
+	}
+	p.hasAlias, p.alias = true, alias
+	c.Log("save", p.aliasFile())
+	markFile(c.T, c.dir, p.aliasFile(), version{answers: []bool{true}}.file(c.T, p.alias, p.number))
+}
+
+// moveFile renames or deletes one of the student's files, if it exists. Her marks must stay.
+func (c *markedClass) moveFile(p *pupil) {
+	from, to := c.drawPath(p), c.drawPath(p)
+	if from == to {
+		c.Log("delete", from, os.Remove(from))
+	} else {
+		c.Log("move", from, to, os.Rename(from, to))
+	}
+}
+
+// replaceUnreadable saves a file without work, or deletes it again.
+func (c *markedClass) replaceUnreadable(p *pupil) {
+	name := "-" + p.typed + ".pdf" // the table writes an apostrophe before it
+	if i := slices.Index(c.unreadable, "'"+name); i >= 0 {
+		c.Log("delete", name, os.Remove(filepath.Join(c.dir, name)))
+		c.unreadable = slices.Delete(c.unreadable, i, i+1)
+		return
+	}
+	c.Log("save", name)
+	markFile(c.T, c.dir, name, "%PDF")
+	c.unreadable = append(c.unreadable, "'"+name)
 }
 
 // drawVersion returns earlier or further work of a student. Sometimes she has answered the questions again.
@@ -176,57 +265,164 @@ func (c *markedClass) drawVersion(name string) version {
 	return v
 }
 
-// correct turns a student's first closing answer in marks.csv, or accepts her depth.
-func (c *markedClass) correct(name string) {
-	rows := must(csv.NewReader(strings.NewReader(testfile.Text(c.T, c.dir, "marks.csv"))).ReadAll())
-	answer := slices.Index(rows[0], "closing answer 1")
-	for _, row := range rows {
-		switch {
-		case row[0] != name || c.random.IntN(3) == 0:
-		case row[1] == "safe":
-			row[3] = "solved"
-		default:
-			row[answer] = map[string]string{"0": "1", "1": "0"}[row[answer]]
+// editTable lets the teacher edit each row of a table. She deletes the rows that she has emptied.
+func (c *markedClass) editTable(name string, edit func(tableRow)) {
+	header, _, _ := strings.Cut(testfile.Text(c.T, c.dir, name), "\n")
+	rows := [][]string{strings.Split(header, ",")}
+	for _, r := range testfile.Table(c.T, c.dir, name) {
+		edit(r)
+		if len(r) == 0 {
+			continue
 		}
+		var cells []string
+		for _, title := range rows[0] {
+			cells = append(cells, r[title])
+		}
+		rows = append(rows, cells)
 	}
 	var text strings.Builder
 	if err := csv.NewWriter(&text).WriteAll(rows); err != nil {
 		c.Fatal(err)
 	}
-	c.Log("correct", name)
-	saveIn(c.T, c.dir, "marks.csv", text.String())
-	c.corrected[name] = true
-	want := marksInList(testfile.Table(c.T, c.dir, "marks.csv"))[name]
-	got := marksInTerminal(cmdtest.Run(c.T, "lab", "mark", c.dir).Out)[name]
-	if got.right != want.right || got.solvesSafe != want.solvesSafe {
-		c.Fatalf("%s was corrected to %+v, and has %+v", name, want, got)
+	saveIn(c.T, c.dir, name, text.String())
+}
+
+// rowsOf returns the student's rows in marks.csv, without that of her alias.
+func (c *markedClass) rowsOf(p *pupil) []tableRow {
+	rows := testfile.Table(c.T, c.dir, "marks.csv")
+	return slices.DeleteFunc(rows, func(r tableRow) bool { return !p.owns(r) || r["file"] == p.aliasFile() })
+}
+
+// correct turns a student's first closing answer in marks.csv, or accepts her depth.
+func (c *markedClass) correct(p *pupil) {
+	c.Log("correct", p.typed)
+	c.editTable("marks.csv", func(r tableRow) {
+		switch {
+		case !p.owns(r) || r["file"] == p.aliasFile() || c.random.IntN(3) == 0:
+		case r["exercise"] == "safe":
+			r["result"] = "solved"
+		default:
+			r["closing answer 1"] = map[string]string{"0": "1", "1": "0"}[r["closing answer 1"]]
+		}
+	})
+	p.corrected = true
+	want := marksInList(c.rowsOf(p))
+	c.check(c.drawPlace())
+	if got := marksInList(c.rowsOf(p)); got.right != want.right || got.solvesSafe != want.solvesSafe {
+		c.Fatalf("%s was corrected to %+v, and has %+v", p.typed, want, got)
 	}
 }
 
+// rename corrects the student's name in one of her rows, in those with an earlier correction, and in that of her alias.
+func (c *markedClass) rename(p *pupil) {
+	rows := c.rowsOf(p)
+	chosen := rows[c.random.IntN(len(rows))]["exercise"]
+	names := []string{"Á" + p.typed, p.typed + "K", p.typed}
+	if chosen == "lesson" {
+		names = append(names, strings.ToUpper(p.typed))
+	}
+	p.name, p.alias = names[c.random.IntN(len(names))], ""
+	c.Log("rename", p.typed, "to", p.name, "in the row", chosen)
+	c.editTable("marks.csv", func(r tableRow) {
+		if p.owns(r) && (r["exercise"] == chosen || r[studentTitle] != p.typed || r["file"] == p.aliasFile()) {
+			r[studentTitle] = p.name
+		}
+	})
+}
+
+// remove deletes a student's files, and her rows in marks.csv.
+func (c *markedClass) remove(p *pupil) {
+	c.Log("remove", p.typed)
+	for _, name := range must(fs.Glob(os.DirFS(c.dir), p.typed+"*.txt")) {
+		if err := os.Remove(filepath.Join(c.dir, name)); err != nil {
+			c.Fatal(err)
+		}
+	}
+	c.editTable("marks.csv", func(r tableRow) {
+		if p.owns(r) {
+			clear(r)
+		}
+	})
+	*p = pupil{typed: p.typed, name: p.typed, number: p.number, gradeEdited: p.gradeEdited}
+}
+
+// editGrade writes a remark into the student's row in grades.csv.
+func (c *markedClass) editGrade(p *pupil) {
+	c.editTable("grades.csv", func(r tableRow) {
+		if r[studentTitle] == p.name && r["from the list"] == "marks.csv" && !p.gradeEdited {
+			p.gradeEdited = true
+			r["note"] = "oral exam of " + p.typed
+			c.remarks = append(c.remarks, r["note"])
+			c.Log("write", r["note"])
+		}
+	})
+}
+
+// check marks a place, and compares the outputs with each other and with the books.
 func (c *markedClass) check(place string) {
 	c.Log("mark", place)
 	result := cmdtest.Run(c.T, "lab", "mark", place)
-	result.Expect(c.T, cmdutil.ExitOK)
-	list := marksInList(testfile.Table(c.T, c.dir, "marks.csv"))
-	for output, shown := range map[string]map[string]shownMarks{
-		"the terminal": marksInTerminal(result.Out),
-		"class.html":   marksInPage(testfile.Text(c.T, c.dir, "class.html")),
-		"grades.csv":   marksInGrades(testfile.Table(c.T, c.dir, "grades.csv")),
-	} {
-		if fmt.Sprint(shown) != fmt.Sprint(list) {
-			c.Errorf("%s has %+v, and marks.csv has %+v", output, shown, list)
-		}
+	if files := must(fs.Glob(os.DirFS(c.dir), "*.[tp][xd][tf]")); len(files) == 0 {
+		result.Expect(c.T, cmdutil.ExitUsage, "contains no files")
+		c.handIn(c.pupils[0])
+		return
 	}
-	for name, versions := range c.handedIn {
-		solvesSafe := slices.ContainsFunc(versions, version.solvesSafe)
-		contradict := slices.ContainsFunc(versions, func(v version) bool { return slices.ContainsFunc(versions, v.contradicts) })
-		if got := list[name]; !c.corrected[name] && (got.chapters == "" || got.solvesSafe != solvesSafe || got.hasOtherAnswers != contradict) {
-			c.Errorf("%s has %+v after the hand-ins %v", name, got, versions)
-		}
-	}
+	result.Expect(c.T, cmdutil.ExitOK, fmt.Sprintf(" %d unreadable", len(c.unreadable)))
+	list := c.checkList()
+	c.compare("the terminal", marksInTerminal(result.Out), list)
+	c.compare("class.html", marksInPage(testfile.Text(c.T, c.dir, "class.html")), list)
+	c.checkGrades(list)
 	if c.Failed() {
 		c.FailNow()
 	}
+}
+
+func (c *markedClass) compare(output string, shown, list map[string]shownMarks) {
+	if !maps.Equal(shown, list) {
+		c.Errorf("%s has %+v, and marks.csv has %+v", output, shown, list)
+	}
+}
+
+// checkList compares marks.csv with the books, and returns its marks by the names that the outputs must show.
+func (c *markedClass) checkList() map[string]shownMarks {
+	list := map[string]shownMarks{}
+	for _, p := range c.pupils {
+		if len(p.handedIn) == 0 {
+			continue
+		}
+		got := marksInList(c.rowsOf(p))
+		solvesSafe := slices.ContainsFunc(p.handedIn, version.solvesSafe)
+		contradict := slices.ContainsFunc(p.handedIn, func(v version) bool { return slices.ContainsFunc(p.handedIn, v.contradicts) })
+		if !p.corrected && (got.chapters == "" || got.solvesSafe != solvesSafe || got.hasOtherAnswers != contradict) {
+			c.Errorf("%s has %+v after the hand-ins %v", p.typed, got, p.handedIn)
+		}
+		list[p.name] = got
+		if p.alias != "" {
+			list[p.alias] = shownMarks{right: "1", chapters: "0"}
+		}
+	}
+	for _, name := range c.unreadable {
+		wantIn(c.T, c.dir, "marks.csv", name)
+	}
+	return list
+}
+
+// checkGrades checks that grades.csv has the rows of the other list, the edited rows, and otherwise only those of list.
+func (c *markedClass) checkGrades(list map[string]shownMarks) {
+	rows := testfile.Table(c.T, c.dir, "grades.csv")
+	if !maps.Equal(rows[0], c.otherList[0]) {
+		c.Errorf("the row from the other list has become %v", rows[0])
+	}
+	wantIn(c.T, c.dir, "grades.csv", c.remarks...)
+	shown := marksInGrades(slices.DeleteFunc(rows[1:], func(r tableRow) bool { return slices.Contains(c.remarks, r["note"]) }))
+	for _, p := range c.pupils {
+		for _, name := range []string{p.name, p.alias} {
+			if _, found := shown[name]; p.gradeEdited && !found { // the edited row stands for her
+				delete(list, name)
+			}
+		}
+	}
+	c.compare("grades.csv", shown, list)
 }
 
 func TestLabMarkShowsWorkThatOnlySavedMarksHave(t *testing.T) {
@@ -272,5 +468,30 @@ func TestLabMarkShowsLessonThatTeacherHasAdded(t *testing.T) {
 	cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, "NOTES\nAbe      2 of 8")
 	if text := classText(t, dir); !strings.Contains(text, "1 file was handed in, and 2 students were marked") {
 		t.Error(text)
+	}
+}
+
+func TestLabMarkSortsNamesAlphabetically(t *testing.T) {
+	dir, names := t.TempDir(), []string{"ada", "Álvaro", "Łukasz", "Øystein", "Zoltan"}
+	for i, name := range names {
+		saveIn(t, dir, fmt.Sprint(9-i, ".txt"), oneAnswer(t, name, uint64(i), true))
+	}
+	out := cmdtest.Run(t, "lab", "mark", dir).Out
+	inOrder := regexp.MustCompile("(?s)" + strings.Join(names, ".*"))
+	for _, text := range []string{out, classText(t, dir), testfile.Text(t, dir, "marks.csv"), testfile.Text(t, dir, "grades.csv")} {
+		if !inOrder.MatchString(text) {
+			t.Errorf("the names are not in order:\n%s", text)
+		}
+	}
+}
+
+func TestLabMarkShowsCorrectedResultWithoutReason(t *testing.T) {
+	dir := t.TempDir()
+	markFile(t, dir, "ann.txt", version{answers: slices.Repeat([]bool{true}, 8), isSafe: true}.file(t, "Ann", 1))
+	result := "solved"
+	for _, corrected := range []struct{ result, note string }{{"not solved", "; safe: not solved\n"}, {"excused", "; safe excused\n"}} {
+		replaceIn(t, dir, "marks.csv", ","+result+",,", ","+corrected.result+",,")
+		cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK, corrected.note)
+		result = corrected.result
 	}
 }

@@ -101,7 +101,7 @@ func cellsOf(s *marks.Student, columns []column) []cell {
 		if r := s.Best(c.exercise); r != nil {
 			cells[i] = cell{
 				Solved: r.Result == exercise.Solved, Failed: r.Result == exercise.NotSolved,
-				Flagged: !r.HasMark(), Text: summary(r), Why: r.Why, OnlySaved: r.IsOnlySaved(),
+				Flagged: !r.HasMark(), Text: summary(r), Why: r.Reason(), OnlySaved: r.IsOnlySaved(),
 			}
 		}
 	}

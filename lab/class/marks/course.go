@@ -2,6 +2,8 @@ package marks
 
 import (
 	"cmp"
+	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -50,8 +52,23 @@ func (p Program) cells() cells {
 	})
 }
 
+// Class is the folder from which the results for a Course come. It shows which programs are gone.
+type Class struct {
+	Folder string   // like Program.File; "" if a single program is marked
+	Files  []string // Program.File of each student in it
+}
+
+// lacks reports whether a saved row has no mark, and describes a file that is no longer in the class.
+func (c Class) lacks(was cells) bool {
+	hasMark := was[result] != string(judge.Unknown) || was[stages] != "0"
+	if hasMark || path.Dir(was[file]) != cellOf(c.Folder) {
+		return false
+	}
+	return !slices.ContainsFunc(c.Files, func(name string) bool { return cellOf(name) == was[file] })
+}
+
 // Locate returns the values of Program.Folder and Program.Namesake for a result that is about to be merged.
-func (t *Table) Locate(p Program) (folder string, namesake bool) {
+func (t *Table) Locate(p Program, from Class) (folder string, namesake bool) {
 	saved, now := t.savedRows(), p.cells()
 	Course.pair(saved, []cells{now})
 	folder = now[student]
@@ -61,7 +78,7 @@ func (t *Table) Locate(p Program) (folder string, namesake bool) {
 			return "", false
 		case s.now != nil:
 			return used, false
-		case strings.EqualFold(used, now[student]):
+		case strings.EqualFold(used, now[student]) && !s.isObsolete(from.lacks):
 			folder, namesake = now[student]+"-"+now.id(), true
 		}
 	}
@@ -70,12 +87,16 @@ func (t *Table) Locate(p Program) (folder string, namesake bool) {
 
 // MergePrograms merges results into the table of a Course, and returns the students whose rows differ from their
 // results. A result replaces the row of its account or, without one, of its file, because two classes can share a name.
-func (t *Table) MergePrograms(programs []*Program) (kept []string) {
+// An unedited row without a mark goes when its file has left the class.
+func (t *Table) MergePrograms(programs []*Program, from Class) (kept []string) {
 	var results []cells
 	for _, p := range programs {
 		results = append(results, p.cells())
 	}
-	return t.merge(results, nil)
+	compareNames := alphabetical()
+	slices.SortStableFunc(results, func(a, b cells) int { return compareNames(a[student], b[student]) })
+	t.merge(results, from.lacks)
+	return t.keptStudents()
 }
 
 // CourseMark is a row of a merged Course. Its cells are texts, because the teacher may have edited them.

@@ -73,7 +73,8 @@ func gradesLayout(earlier []*Student) *Layout {
 }
 
 // MergeGrades merges the grades of the students that MergeRows has returned for a list into a table of Grades. It
-// returns the students whose rows differ from those grades. The rows from other lists stay.
+// returns the students whose rows differ from those grades. It removes the unedited rows of students who are no longer
+// in the list. The rows from other lists stay.
 func (t *Table) MergeGrades(list *Table, students []*Student) (kept []string) {
 	if len(t.rows) == 0 {
 		t.separator = list.separator
@@ -84,13 +85,15 @@ func (t *Table) MergeGrades(list *Table, students []*Student) (kept []string) {
 		}
 	}
 	t.layout = gradesLayout(studentsIn(list.before, nil))
+	name := filepath.Base(list.path)
 	var results []cells
 	for _, s := range students {
-		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
-			results = append(results, s.grades(filepath.Base(list.path)))
+		if s.HasMarks() || s.Account != "" || s.hasName() {
+			results = append(results, s.grades(name))
 		}
 	}
-	return t.merge(results, nil)
+	t.merge(results, func(was cells) bool { return was[source] == cellOf(name) })
+	return t.keptStudents()
 }
 
 // oldGrades returns the grades that 0.5.0 has derived. Its list has no closing answers, so their sums are those of row.

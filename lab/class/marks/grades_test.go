@@ -27,7 +27,7 @@ func (f folder) mark(t *testing.T, name string, results ...Row) {
 	for i := range results {
 		results[i].Account = submission.Account(results[i].File)
 	}
-	students, _ := list.MergeRows(Arrange(results))
+	students, _ := list.MergeRows(Arrange(results), Place{})
 	grades.MergeGrades(list, students)
 	f[name], f["grades.csv"] = string(list.csv()), string(grades.csv())
 }
@@ -164,6 +164,41 @@ func TestMergeGradesCountsCopiedRowAsAnotherStudent(t *testing.T) {
 	f["marks.csv"] += "Partner" + strings.SplitAfter(f["marks.csv"], "\n")[1][2:]
 	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, "")...)
 	f.wantGrades(t, "Di"+oneChapter, "Partner"+oneChapter)
+}
+
+func TestMergeGradesCountsCopyOfCorrectedRowAsAnotherStudent(t *testing.T) {
+	f := folder{}
+	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, exercise.Solved)...)
+	f.edit(t, "marks.csv", "a.txt,1,1,", "a.txt,1,0,")
+	f["marks.csv"] += "Partner" + strings.SplitAfter(f["marks.csv"], "\n")[1][2:]
+	for range 2 {
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "b.txt", 2, exercise.Solved)...)
+		f.wantGrades(t, "Di,1,2,2,0,1,,,,,,,,1,", "Partner,0,1,1,0,,,,,,,,,,")
+	}
+}
+
+func TestMergeShowsNameThatIsCorrectedInOneRow(t *testing.T) {
+	for _, path := range []string{"a.txt", "Di Wu_7_assignsubmission_file/a.txt"} {
+		for _, name := range []string{"Diana", "DI"} {
+			for _, corrected := range []string{Lesson, Safe} {
+				f, rows := folder{}, lessonRows("Di", 4, path, 1, exercise.Solved)
+				f.mark(t, "marks.csv", rows...)
+				f.edit(t, "marks.csv", "Di,"+corrected, name+","+corrected)
+				f.mark(t, "marks.csv", rows...)
+				f.wantGrades(t, name+oneChapter+"1,")
+				f.mark(t, "marks.csv", cy)
+				f.wantGrades(t, name+oneChapter+"1,", "Cy")
+			}
+		}
+	}
+}
+
+func TestMergeContinuesAllRowsUnderCorrectedName(t *testing.T) {
+	f := folder{}
+	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, exercise.NotSolved)...)
+	f.edit(t, "marks.csv", "Di,lesson", "Diana,lesson")
+	f.mark(t, "marks.csv", lessonRows("Diana", 4, "b.txt", 1, exercise.Solved)...)
+	f.wantGrades(t, "Diana"+oneChapter+"1,,,,,")
 }
 
 func TestMergeRecognisesStudentInTwoAssignments(t *testing.T) {

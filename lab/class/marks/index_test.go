@@ -42,7 +42,7 @@ func markTwoClasses(t testing.TB, students int, copied bool) {
 			}
 			rows = append(rows, r)
 		}
-		merged, _ := list.MergeRows(withoutReplaced(rows))
+		merged, _ := list.MergeRows(withoutReplaced(rows), Place{})
 		grades.MergeGrades(list, merged)
 	}
 	if len(grades.rows) != 2*students {

@@ -50,6 +50,24 @@ var List = &Layout{
 	inherits: notesOtherAnswers,
 }
 
+// listLayout returns List with a rule for the students before a merge: if one of them hands in under the name that the
+// teacher has given her, that continues all her rows, and not only the one with the correction.
+func listLayout(earlier []*Student) *Layout {
+	names := map[handInKey]string{}
+	for _, r := range RowsOf(earlier) {
+		if key, ok := r.handInKey(); ok {
+			names[key] = r.Student
+		}
+	}
+	l := *List
+	l.matches = append(slices.Clip(l.matches), func(was, now cells) bool {
+		r := was.row()
+		key, ok := r.handInKey()
+		return ok && sameID(was, now) && now.owner().is(owner{name: names[key], account: r.Account})
+	})
+	return &l
+}
+
 // earlierHandIn stands for the file of a saved row, which a student's next file may have overwritten.
 const earlierHandIn = "an earlier hand-in"
 
@@ -96,59 +114,66 @@ func sameAttempt(was, now cells) bool {
 	return saved == now[file] || now[student] != "" && strings.HasPrefix(now[file], saved+"/")
 }
 
-// MergeRows merges results into a List. It removes the rows of replaced hand-ins, and of errors in files that can now
-// be read.
+// MergeRows merges the results from a place into a List. It removes the unedited rows of replaced hand-ins, and of
+// unreadable files that are gone or can now be read.
 //
 // It returns the students in the merged list, from which the grades and all other views of the marks are derived, and
 // the names of those whose rows differ from their results.
-func (t *Table) MergeRows(rows []Row) (students []*Student, kept []string) {
+func (t *Table) MergeRows(rows []Row, from Place) (students []*Student, kept []string) {
 	type handIn struct{ id, file string }
 	var results []cells
 	read, replaced := map[string]bool{}, map[handIn]bool{} // read has each file, and the folders and archives around it
 	for _, r := range rows {
+		if r.Result == exercise.Unreadable {
+			r.origin = from.origin
+		}
 		now := r.cells()
 		results = append(results, now)
 		for end := len(now[file]); end >= 0; end = strings.LastIndex(now[file][:end], "/") {
 			read[now[file][:end]] = true
 		}
 		for _, name := range r.Replaces {
-			replaced[handIn{r.id, sheet.Guard(oneLine(name, 1000))}] = true
+			replaced[handIn{r.id, cellOf(name)}] = true
 		}
 	}
-	kept = t.merge(results, func(was cells) bool {
-		return was[result] == string(exercise.Unreadable) && read[was[file]] || replaced[handIn{was.id(), was[file]}]
+	t.layout = listLayout(studentsIn(t.savedRows(), nil))
+	t.merge(results, func(was cells) bool {
+		r := was.row()
+		errorIsGone := r.Result == exercise.Unreadable && (read[r.File] || from.covers(r))
+		return errorIsGone || replaced[handIn{r.id, r.File}]
 	})
 	marked := map[string]*Row{}
 	for i, now := range results {
 		marked[now[fingerprint]] = &rows[i]
 	}
-	return studentsIn(t.merged, marked), kept
+	students = studentsIn(t.merged, marked)
+	for _, s := range students {
+		if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.kept }) {
+			kept = append(kept, s.Name)
+		}
+	}
+	return students, kept
 }
 
 // studentsIn returns the students in the rows of a List. marked has the results that belong to these rows, by their
 // fingerprints.
 func studentsIn(list []savedRow, marked map[string]*Row) []*Student {
-	intact := map[string]bool{} // by fingerprint
-	for _, s := range list {
-		if s.intact {
-			intact[s.was[fingerprint]] = true
-		}
-	}
 	var rows []Row
 	for _, s := range list {
 		r := s.was.row()
 		r.unread = append(r.unread, s.uncounted(&r)...)
+		r.edit = s.editOf(&r)
+		r.kept = s.kept
 		r.onlySaved = s.isOnlySaved()
 		if result := marked[s.now[fingerprint]]; result != nil {
 			r.addDetails(result)
-		}
-		if !s.intact && intact[s.was[fingerprint]] {
-			r.typed = "" // the teacher has added a student by copying a row
 		}
 		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
 			rows = append(rows, r)
 		}
 	}
+	detachCopiedRows(rows)
+	shareCorrectedNames(rows)
 	findCopies(rows)
 	return groupByStudent(rows)
 }
@@ -191,12 +216,12 @@ func (r Row) cells() cells {
 	}
 	if r.Number != nil {
 		c[number] = fmt.Sprintf("#%d", *r.Number) // as text, which no spreadsheet rounds
-		r.id += "-" + digest(nameKey(r.Student))  // see Row.typed
+		r.typed = digest(nameKey(r.Student))
 	}
 	if r.Progress != nil {
 		c.setProgress(r.Progress, "closing answer")
 	}
-	return List.seal(r.id, c)
+	return List.seal(strings.TrimRight(r.id+"-"+r.typed+"-"+r.origin, "-"), c)
 }
 
 func (c cells) setProgress(p *Progress, title string) {
@@ -213,8 +238,12 @@ func (c cells) row() Row {
 		Student: c[student], Account: c[account], Exercise: strings.ToLower(c[task]), Result: exercise.Outcome(strings.ToLower(c[result])),
 		Why: c[why], File: c[file], OtherAnswers: c[otherAnswers], id: c.id(),
 	}
-	if parts := strings.Split(c[fingerprint], "-"); len(parts) == 3 {
+	parts := strings.Split(c[fingerprint], "-") // the id, typed and origin as far as they are needed, and the checksum
+	if len(parts) > 2 {
 		r.typed = parts[1]
+	}
+	if len(parts) > 3 {
+		r.origin = parts[2]
 	}
 	r.Try, _ = r.readCount(c, try, 1<<30)
 	if n, err := strconv.ParseUint(strings.TrimPrefix(c[number], "#"), 10, 64); err == nil {

@@ -26,6 +26,9 @@ var (
 	sorry = row("", exercise.Unreadable, "no link", "cy.txt")
 )
 
+// everyFileStays is a folder from which the teacher has removed no file.
+var everyFileStays = Place{unmarked: map[string]bool{"all.zip": true, "cy.txt": true}}
+
 // merged returns a list after a merge, and the number of students whose rows differ from their results.
 func merged(t *testing.T, list string, results ...Row) (string, int) {
 	t.Helper()
@@ -33,7 +36,7 @@ func merged(t *testing.T, list string, results ...Row) (string, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, kept := l.MergeRows(results)
+	_, kept := l.MergeRows(results, everyFileStays)
 	return string(l.csv()), len(kept)
 }
 

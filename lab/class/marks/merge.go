@@ -11,10 +11,8 @@ import (
 
 // merge adds sealed results to the table. It updates the rows that the program has written, and appends the other
 // results. It never changes a cell that the teacher has edited, a row that the teacher has added, or another column.
-// A row without a result stays, unless it is unedited and obsolete, which may be nil, accepts it.
-//
-// merge returns the students whose rows differ from their results.
-func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string) {
+// It removes an unedited row without a result if sourceIsGone accepts it.
+func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) {
 	t.addColumns(t.layout.titles...)
 	if slices.ContainsFunc(results, t.layout.usesAdded) {
 		t.addColumns(t.layout.added...)
@@ -28,22 +26,28 @@ func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string
 	t.rows = nil
 	t.merged = nil
 	own := t.ownColumns()
-	named := map[string]bool{}
 	for _, s := range saved {
-		if s.now == nil && s.intact && !s.annotated && obsolete != nil && obsolete(s.was) {
+		if s.isObsolete(sourceIsGone) {
 			continue
 		}
-		name := cmp.Or(s.now[student], s.now[file])
-		if s.now != nil && !t.update(&s) && !named[name] {
-			named[name] = true
-			kept = append(kept, name)
-		}
+		kept := s.now != nil && !t.update(&s)
 		t.rows = append(t.rows, s.row)
 		after := t.layout.readRow(own, s.row)
-		after.now, after.outranks = s.now, s.outranks
+		after.now = s.now
+		after.outranks = s.outranks
+		after.kept = kept
 		t.merged = append(t.merged, after)
 	}
-	return kept
+}
+
+// keptStudents returns the students whose rows differ from their results after merge.
+func (t *Table) keptStudents() (names []string) {
+	for _, s := range t.merged {
+		if s.kept {
+			names = append(names, cmp.Or(s.was[student], s.now[student]))
+		}
+	}
+	return names
 }
 
 // savedRow is a row of the table, before or after merge.
@@ -54,6 +58,12 @@ type savedRow struct {
 	intact    bool  // whether the fingerprint shows that the teacher has changed none of these cells
 	annotated bool  // whether the row has a value in another column
 	outranks  bool  // whether the row counts instead of now; set by merge
+	kept      bool  // whether the row differs from now; set by merge
+}
+
+// isObsolete reports whether merge removes the row.
+func (s *savedRow) isObsolete(sourceIsGone func(cells) bool) bool {
+	return s.now == nil && s.intact && !s.annotated && sourceIsGone(s.was)
 }
 
 // isOnlySaved reports whether none of the merged results contains the row's work.
@@ -114,10 +124,10 @@ func (t *Table) write(s *savedRow, original cells, known bool, now cells) (equal
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
 	equal = true
 	for _, title := range append(l.allTitles(), fingerprint) {
-		unedited := known && original[title] == s.was[title]
+		unchanged := known && original[title] == s.was[title]
 		switch column := t.column(title); {
 		case column < 0:
-		case replace || unedited || title == fingerprint || s.was[title] == now[title] || extend && slices.Contains(l.added, title):
+		case replace || unchanged || title == fingerprint || s.was[title] == now[title] || extend && slices.Contains(l.added, title):
 			s.row[column] = now[title]
 		default:
 			equal = false

@@ -40,7 +40,13 @@ type Row struct {
 	copies int      // number of files like SameAs
 	unread []string // notes about the cells and the work that do not count, if the row comes from a List
 
-	onlySaved bool // see IsOnlySaved
+	origin string // see Place.origin; only in unreadable rows
+
+	// The other fields are set only in the rows of a merged List.
+	edit       edit
+	isTeachers bool // whether the teacher has added the row
+	kept       bool // whether the row differs from its result
+	onlySaved  bool // see IsOnlySaved
 }
 
 // IsOnlySaved reports whether the row comes from a List, and none of the files just marked contains its work.
@@ -75,6 +81,9 @@ func markLink(e submission.Entry, version string, ended func() error) Row {
 
 // HasMark reports whether the row's solution was checked, and is either solved or not solved.
 func (r Row) HasMark() bool { return r.Result == exercise.Solved || r.Result == exercise.NotSolved }
+
+// Reason returns Why, or the result if Why is empty, as it is if the teacher has changed "solved" to "not solved".
+func (r Row) Reason() string { return cmp.Or(r.Why, string(r.Result)) }
 
 // newRow returns the row for an entry, without its result.
 func newRow(e submission.Entry) Row {
@@ -114,9 +123,9 @@ func Arrange(rows []Row) []Row {
 		}
 		r.Why = strings.TrimSuffix(remark+"; "+r.Why, "; ")
 	}
+	compareNames := alphabetical()
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		return cmp.Or(strings.Compare(strings.ToLower(a.Student), strings.ToLower(b.Student)),
-			strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
+		return cmp.Or(compareNames(a.Student, b.Student), strings.Compare(a.Exercise, b.Exercise), cmp.Compare(a.Try, b.Try))
 	})
 	return rows
 }

@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
-	"cairn/internal/sheet"
 	"cairn/lab/class/exercise"
 	"cairn/lab/class/lesson"
 )
@@ -63,9 +60,6 @@ func (o owner) keys() []string {
 // holder returns the account without the id at its end.
 func (o owner) holder() string { return strings.TrimRight(o.account, "0123456789") }
 
-// nameKey is the same for all ways to type one name.
-func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
-
 // groupByStudent groups rows by their owner. Lessons with different numbers are from different students. A link has
 // no number, so it belongs to the first student of its owner.
 func groupByStudent(rows []Row) (list []*Student) {
@@ -92,12 +86,6 @@ func groupByStudent(rows []Row) (list []*Student) {
 		s.namesake = byOwner.first(s.owner().keys(), func(i int) bool { return list[i] != s && s.owner().is(list[i].owner()) }) >= 0
 	}
 	return list
-}
-
-// ByName returns the students in alphabetical order, after the files without a name.
-func ByName(students []*Student) []*Student {
-	key := func(s *Student) string { return strings.ToLower(s.Rows[0].Student) }
-	return slices.SortedStableFunc(slices.Values(students), func(a, b *Student) int { return strings.Compare(key(a), key(b)) })
 }
 
 // RowsOf returns the rows of all students.
@@ -166,7 +154,7 @@ func (s *Student) Notes() (notes []string) {
 			copies = append(copies, r.File, oneLine(r.SameAs, 1000))
 		}
 		if !r.HasMark() {
-			notes = append(notes, strings.TrimPrefix(fmt.Sprintf("%s %s: %s", r.Exercise, r.Result, r.Why), " "))
+			notes = append(notes, r.resultNote())
 		}
 		if r.OtherAnswers != "" {
 			notes = append(notes, r.otherAnswersNote())
@@ -180,6 +168,15 @@ func (s *Student) Notes() (notes []string) {
 		notes = append(notes, s.Rows[0].File+" shares its name with other work: two students, or one who started afresh")
 	}
 	return notes
+}
+
+// resultNote returns the exercise, the result and its reason. The teacher may have emptied any of them.
+func (r *Row) resultNote() string {
+	text := strings.TrimSpace(r.Exercise + " " + string(r.Result))
+	if r.Why == "" {
+		return text
+	}
+	return text + ": " + r.Why
 }
 
 func (r *Row) otherAnswersNote() string {
@@ -251,7 +248,7 @@ func CountFiles(rows []Row) (all, replaced int) {
 	counting := len(files)
 	for i := range rows {
 		for _, name := range rows[i].Replaces {
-			files[sheet.Guard(oneLine(name, 1000))] = true
+			files[cellOf(name)] = true
 		}
 	}
 	return len(files), len(files) - counting

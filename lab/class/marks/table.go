@@ -51,10 +51,13 @@ type Layout struct {
 
 func (l *Layout) allTitles() []string { return slices.Concat(l.titles, l.added) }
 
-// seal puts each cell on one line, keeps spreadsheet programs from executing it, and adds the fingerprint.
+// cellOf puts a text on one line, and keeps spreadsheet programs from executing it.
+func cellOf(text string) string { return sheet.Guard(oneLine(text, 1000)) }
+
+// seal applies cellOf to each cell, and adds the fingerprint.
 func (l *Layout) seal(id string, c cells) cells {
 	for title, text := range c {
-		c[title] = sheet.Guard(oneLine(text, 1000))
+		c[title] = cellOf(text)
 	}
 	c[fingerprint] = "f" + id + "-" + l.checksum(c) // with a letter first, so that no spreadsheet reads it as a number
 	return c

@@ -20,6 +20,7 @@ import (
 // Class contains the programs that students have handed in. A program is a folder that contains a marker file.
 type Class struct {
 	Students []Student // sorted by name
+	Folder   string    // absolute path of the folder whose entries are the students; "" if the place is one student's
 	archive  io.Closer // nil if the class is a folder
 }
 
@@ -53,9 +54,11 @@ func OpenClass(place, marker string) (*Class, error) {
 		return nil, cmp.Or(err, fmt.Errorf("%s is empty", place))
 	}
 	full, _ := filepath.Abs(place) // after an error, the name is "."
+	c.Folder = filepath.Join(full, path.Dir(c.Students[0].paths[0]))
 	isHandIn := Account(filepath.Base(full)) != "" && len(shallowest(files, ".", c.Students[0].isMarker)) == 1
 	if _, err := fs.Stat(files, marker); err == nil || isHandIn {
 		c.Students = []Student{{Name: studentName(filepath.Base(full)), files: files, paths: []string{"."}, marker: marker}}
+		c.Folder = ""
 	}
 	for i, s := range c.Students {
 		c.Students[i].Path = filepath.Join(full, s.paths[0])

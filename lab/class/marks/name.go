@@ -1,0 +1,122 @@
+package marks
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/collate"
+	"golang.org/x/text/language"
+	"golang.org/x/text/unicode/norm"
+)
+
+// nameKey is the same for all ways to type one name.
+func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
+
+// alphabetical returns a function that compares names, so that Álvaro comes before Zoltan. The function is not safe for
+// concurrent use.
+func alphabetical() func(a, b string) int {
+	return collate.New(language.Und, collate.IgnoreCase).CompareString
+}
+
+// ByName returns the students in alphabetical order, after the files without a name.
+func ByName(students []*Student) []*Student {
+	compare := alphabetical()
+	key := func(s *Student) string {
+		if !s.hasName() {
+			return ""
+		}
+		return s.Name
+	}
+	return slices.SortedStableFunc(slices.Values(students), func(a, b *Student) int { return compare(key(a), key(b)) })
+}
+
+// hasName reports whether Name is that of a student, and not of a file.
+func (s *Student) hasName() bool {
+	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Student != "" })
+}
+
+// edit says what the teacher has changed in a row of a List. The higher it is, the more likely the teacher has chosen
+// the row's name.
+type edit int
+
+const (
+	unedited edit = iota
+	someCell      // possibly the capitals of the name, which Row.typed ignores
+	nameCell
+)
+
+// editOf returns what the teacher has changed in a row of a List. r is the row.
+func (s *savedRow) editOf(r *Row) edit {
+	switch {
+	case s.intact:
+		return unedited
+	case r.typed != "" && r.typed != digest(nameKey(r.Student)):
+		return nameCell
+	case !s.isOnlySaved() && s.now[student] != r.Student:
+		return nameCell
+	}
+	return someCell
+}
+
+// handInKey is the same for the rows of a List that come from one student's hand-ins, whatever name they have now.
+type handInKey struct {
+	account string
+	number  uint64
+	typed   string
+}
+
+// handInKey returns false if only the row's name identifies its student.
+func (r *Row) handInKey() (key handInKey, ok bool) {
+	switch {
+	case r.isTeachers:
+		return key, false
+	case r.Account != "":
+		return handInKey{account: r.Account}, true
+	case r.Number != nil && r.typed != "":
+		return handInKey{number: *r.Number, typed: r.typed}, true
+	}
+	return key, false
+}
+
+// detachCopiedRows finds the rows that the teacher has added by copying one, for example for a student's partner. Of
+// the rows with the same work of one student, the least edited one is the original.
+func detachCopiedRows(rows []Row) {
+	type solution struct{ id, account, typed string }
+	originals := map[solution]*Row{}
+	for i := range rows {
+		r := &rows[i]
+		key := solution{r.id, r.Account, r.typed}
+		if original := originals[key]; original == nil || r.edit < original.edit {
+			originals[key] = r
+		}
+	}
+	for i := range rows {
+		r := &rows[i]
+		isCopy := r.edit != unedited && originals[solution{r.id, r.Account, r.typed}] != r
+		if isCopy || r.id == "" {
+			r.isTeachers = true
+			r.typed = ""
+		}
+	}
+}
+
+// shareCorrectedNames gives a name that the teacher has corrected in one row to all rows of that student. If two
+// corrections differ, that in the row of the Lesson counts.
+func shareCorrectedNames(rows []Row) {
+	corrected := map[handInKey]Row{}
+	for _, r := range rows {
+		key, ok := r.handInKey()
+		if !ok || r.edit == unedited || r.Student == "" {
+			continue
+		}
+		if best := corrected[key]; r.edit > best.edit || (r.edit == best.edit && r.Exercise == Lesson) {
+			corrected[key] = r
+		}
+	}
+	for i := range rows {
+		if key, ok := rows[i].handInKey(); ok {
+			rows[i].Student = cmp.Or(corrected[key].Student, rows[i].Student)
+		}
+	}
+}
