@@ -220,6 +220,12 @@ const Paragraph = ({ text }: { text: Phrase | string }) => (
   </p>
 )
 
+/** A condition is a statement, such as "cat is Byzantine", so one that is not met is only quoted. */
+function conditionOf(check: MarkResult['checks'][number]): string {
+  const condition = say(check.wording?.text ?? check.condition ?? check.text)
+  return check.verdict === 'pass' ? condition : t('the condition “{condition}” is not met', { condition })
+}
+
 function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkResult; more: string; saved: boolean }) {
   const heading = useRef<HTMLHeadingElement>(null)
   // On a phone, the card's text scrolls, and the result appears below its visible part.
@@ -232,7 +238,7 @@ function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkRes
       <ul class="checks">
         {checks.map((c) => (
           <li key={c.text} class={c.verdict}>
-            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {say(c.wording?.text ?? c.condition ?? c.text)}
+            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {conditionOf(c)}
             {c.detail && !c.claim && <small>: {say(c.wording?.detail ?? c.detail)}</small>}
           </li>
         ))}

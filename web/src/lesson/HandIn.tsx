@@ -63,7 +63,7 @@ export function HandIn() {
       </p>
       <ReplaceWork
         replaced={(fromFile) => report(fromFile ? t('The work from the file is restored.') : '')}
-        failed={report}
+        report={report}
       />
     </section>
   )

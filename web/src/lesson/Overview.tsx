@@ -77,10 +77,11 @@ function Extras() {
         () => (location.hash = '#/'),
         (e: Error) => setError(e.message),
       )
+    const solution = solutions[name]
     return (
       <button key={name} class="lesson-button" onClick={() => void open()}>
-        <Tick status={solutions[name]?.solved ? 'right' : 'open'} /> {title}
-        {solutions[name]?.solved && <span class="hidden">{t('solved')}</span>}
+        <Tick status={solution?.solved ? 'right' : 'open'} /> {title}{' '}
+        {solution && <span class="soft">{solution.solved ? t('solved') : statusTexts.begun}</span>}
       </button>
     )
   }

@@ -1,5 +1,5 @@
 // The buttons that replace the work in the browser with that of a file, or with none.
-import { useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { isBegun, type Work } from '../model/work'
 import { readHandIn, textOf } from '../sim/handIn'
 import { t } from '../text/catalogue'
@@ -8,11 +8,11 @@ import { useLesson } from './useChapter'
 
 interface Props {
   replaced: (fromFile: boolean) => void
-  failed: (message: string) => void
+  report: (error: string) => void // called with '' when a new attempt begins
 }
 
 /** Asks first if work would be lost. */
-export function ReplaceWork({ replaced, failed }: Props) {
+export function ReplaceWork({ replaced, report }: Props) {
   const { workbook } = useLesson()
   const picker = useRef<HTMLInputElement>(null)
   const [pending, setPending] = useState<{ work?: Work }>()
@@ -21,7 +21,11 @@ export function ReplaceWork({ replaced, failed }: Props) {
     setPending(undefined)
     replaced(!!work)
   }
-  const ask = (work?: Work) => (isBegun(workbook.work) ? setPending({ work }) : replace(work))
+  const ask = (work?: Work) => {
+    report('')
+    if (isBegun(workbook.work)) setPending({ work })
+    else replace(work)
+  }
   const open = async (input: HTMLInputElement) => {
     const [file] = input.files!
     input.value = '' // so that choosing the same file again is a change
@@ -34,7 +38,7 @@ export function ReplaceWork({ replaced, failed }: Props) {
         ref={picker}
         type="file"
         hidden
-        onChange={(e) => open(e.currentTarget).catch((e: Error) => failed(e.message))}
+        onChange={(e) => open(e.currentTarget).catch((e: Error) => report(e.message))}
       />
       <button class="link-like" onClick={() => picker.current!.click()}>
         {t('Continue from a file')}
@@ -51,8 +55,11 @@ export function ReplaceWork({ replaced, failed }: Props) {
 /** Names the work that would be lost, and the `work` of the file that would replace it. */
 function Question({ work, answer }: { work?: Work; answer: (yes: boolean) => void }) {
   const { chapters, workbook } = useLesson()
+  const box = useRef<HTMLDivElement>(null)
+  // The question is taller than the buttons that it replaces, which may be at the bottom of the window.
+  useLayoutEffect(() => void box.current!.scrollIntoView({ block: 'nearest' }), [])
   return (
-    <div class="replace" role="alert">
+    <div ref={box} class="replace" role="alert">
       <p>
         {t('In this browser: {work}', { work: describeWork(chapters, workbook.work) })}
         <br />

@@ -55,10 +55,7 @@ export function Welcome() {
         <p class="lesson-note">
           {rich('Eight short chapters, or {play}', { play: <a href="#/">{t('play freely')}</a> })}
         </p>
-        <ReplaceWork
-          replaced={(fromFile) => (fromFile ? (location.hash = '#/lesson') : setError(''))}
-          failed={setError}
-        />
+        <ReplaceWork replaced={(fromFile) => fromFile && (location.hash = '#/lesson')} report={setError} />
         <ErrorMessage text={error} />
         {translationCredit && <p class="lesson-note">{translationCredit}</p>}
       </Invitation>

@@ -62,8 +62,12 @@ test('the exercise "Find the Byzantine node" can be solved by touch', async () =
     }
     throw new Error('no block was withheld')
   })
-  await page.locator('.exercise select').selectOption(node)
+  const honest = node === 'cat' ? 'ben' : 'cat'
+  await page.locator('.exercise select').selectOption(honest)
   await page.getByLabel('Proof').fill(`bloque ${height}`)
+  await press('Check')
+  await page.getByText(`the condition “${honest} is Byzantine” is not met: ${honest} follows the rules`).waitFor()
+  await page.locator('.exercise select').selectOption(node)
   await press('Check')
   await result('Solved')
   await press('Leave')

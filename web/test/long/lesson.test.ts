@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
-import { assertNoErrors, laptop, screenshot, type TestPage } from '../helpers/browser'
+import { assertNoErrors, laptop, phone, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
 import { startSite } from '../helpers/site'
@@ -198,6 +198,25 @@ test('the first screen continues from a file, also in UTF-16', async (t) => {
   await page.locator('input[type=file]').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer })
   await studentAt(page, { input: 'mouse' }).see(/Ada, you have finished 8 of 8/)
   assertNoErrors(page)
+})
+
+test('on a phone, the question about a file is in view, and replaces the error about an earlier one', async (t) => {
+  const page = await visit(t, { ...phone, viewport: { width: 360, height: 640 } }, '#/lesson/split')
+  const student = studentAt(page, { input: 'touch' })
+  await student.press('Cut the network')
+  for (const route of ['#/lesson', '#/welcome']) {
+    await page.goto(site.file('network.html') + route)
+    await page.reload()
+    const [button, picker] = [page.getByText('Continue from a file'), page.locator('input[type=file]')]
+    await picker.setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a shopping list') })
+    await page.getByText('contains no work').waitFor()
+    await button.evaluate((e) => e.scrollIntoView({ block: 'end' }))
+    await picker.setInputFiles(oldWork)
+    const { y, height } = (await page.getByRole('button', { name: 'Yes' }).boundingBox())!
+    assert.ok(y + height <= 640, `the answers on ${route} are below the window`)
+    assert.equal(await page.getByText('contains no work').count(), 0)
+    await screenshot(page, `replace-${route.slice(2)}`)
+  }
 })
 
 test('Back keeps the block of chapter 1, and its next part gets the focus', async (t) => {

@@ -231,7 +231,8 @@ async function checkOverview(page: TestPage, books: Books): Promise<void> {
   }
   for (const [name, title] of Object.entries(exerciseTitles)) {
     const label = await page.locator('.extras button', { hasText: title }).textContent()
-    assert.equal(label!.endsWith('solved'), !!books.exercises[name]?.solved, `whether ${name} is solved`)
+    const attempt = books.exercises[name]
+    assert.equal(label!.split(title)[1].trim(), !attempt ? '' : attempt.solved ? 'solved' : 'begun')
   }
 }
 
