@@ -78,10 +78,12 @@ func (env *Env) FileSettingsOfNode(n localnode.Node, flags localnode.Flags) (set
 	if err != nil {
 		return settings, where
 	}
-	for _, e := range fileSource(file).entries(env.cmd) {
-		settings[e.flag.Name], _ = textsOf(e.flag, e.value)
-		where[e.flag.Name] = file.Where(e.key)
-	}
+	env.flags.VisitAll(func(f *pflag.Flag) {
+		if key, value := fileSource(file).lookup(env.cmd, f); value != nil {
+			settings[f.Name], _ = textsOf(f, value)
+			where[f.Name] = file.Where(key)
+		}
+	})
 	return settings, where
 }
 

@@ -59,7 +59,7 @@ func (n runningNode) flagsToApply(ignored localnode.Flags) localnode.Flags {
 func (n runningNode) otherLists(ignored localnode.Flags) localnode.Flags {
 	lists := n.Last.Settings()
 	maps.DeleteFunc(lists, func(flag string, values []string) bool {
-		return ignored[flag] == nil || !isList(flag) || flag == "label" || len(values) == 0
+		return ignored[flag] == nil || flag == "label" || !isList(flag) || len(values) == 0
 	})
 	return lists
 }

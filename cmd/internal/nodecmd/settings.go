@@ -85,9 +85,12 @@ func (s *settings) table(d networkDefaults) []setting {
 func resolveSettings(flags localnode.Flags, d networkDefaults) (s settings, err error) {
 	s.Start.Role = localnode.RoleOf(flags)
 	s.Network.IsOpen = d.isPublic || s.Start.Role.InvitesOrJoins()
-	flags = defaultFlags().With(flags)
 	for _, row := range s.table(d) {
-		err = cmp.Or(err, row.set(row.name, flags))
+		values := flags[row.name]
+		if len(values) == 0 && !isList(row.name) {
+			values = []string{flagDefinitions().Lookup(row.name).DefValue}
+		}
+		err = cmp.Or(err, row.set(row.name, values))
 	}
 	return s, err
 }

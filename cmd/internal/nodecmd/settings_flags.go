@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletcmd"
 )
 
@@ -53,15 +52,13 @@ func (s setting) define(f *pflag.FlagSet) {
 // addNodeFlags adds --wallet, and the flags of all settings.
 func addNodeFlags(c *cobra.Command) {
 	new(walletcmd.Selection).AddFlag(c)
-	for _, row := range new(settings).table(networkDefaults{}) {
-		row.define(c.Flags())
-	}
+	addSettingFlags(c)
 }
 
-// addSomeNodeFlags adds the flags of the named settings.
-func addSomeNodeFlags(c *cobra.Command, names ...string) {
+// addSettingFlags adds the flags of the named settings, or without names, of all.
+func addSettingFlags(c *cobra.Command, names ...string) {
 	for _, row := range new(settings).table(networkDefaults{}) {
-		if slices.Contains(names, row.name) {
+		if len(names) == 0 || slices.Contains(names, row.name) {
 			row.define(c.Flags())
 		}
 	}
@@ -74,22 +71,9 @@ var flagDefinitions = sync.OnceValue(func() *pflag.FlagSet {
 	return cmd.Flags()
 })
 
-func isList(flag string) bool {
-	f := flagDefinitions().Lookup(flag)
-	if f == nil {
-		return false
+func isList(flag string) (ok bool) {
+	if f := flagDefinitions().Lookup(flag); f != nil {
+		_, ok = f.Value.(pflag.SliceValue)
 	}
-	_, ok := f.Value.(pflag.SliceValue)
 	return ok
-}
-
-// defaultFlags returns the default of each flag that is no list.
-func defaultFlags() localnode.Flags {
-	flags := localnode.Flags{}
-	flagDefinitions().VisitAll(func(f *pflag.Flag) {
-		if !isList(f.Name) {
-			flags[f.Name] = []string{f.DefValue}
-		}
-	})
-	return flags
 }

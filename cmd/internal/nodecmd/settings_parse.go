@@ -19,20 +19,20 @@ import (
 )
 
 // A setter parses the values of a flag, and stores the result in a field of settings.
-type setter func(flag string, flags localnode.Flags) error
+type setter func(flag string, values []string) error
 
 // into returns the setter for a flag with one value.
 func into[T any](field *T, parse func(flag, text string) (T, error)) setter {
-	return func(flag string, flags localnode.Flags) (err error) {
-		*field, err = parse(flag, flags.Value(flag))
+	return func(flag string, values []string) (err error) {
+		*field, err = parse(flag, values[len(values)-1])
 		return err
 	}
 }
 
 // intoList returns the setter for a list, each of whose values may stand for several elements.
 func intoList[T any](field *[]T, parse func(flag, text string) ([]T, error)) setter {
-	return func(flag string, flags localnode.Flags) error {
-		for _, text := range flags[flag] {
+	return func(flag string, values []string) error {
+		for _, text := range values {
 			elements, err := parse(flag, text)
 			if err != nil {
 				return err
@@ -44,7 +44,7 @@ func intoList[T any](field *[]T, parse func(flag, text string) ([]T, error)) set
 }
 
 // inRole is the setter for a flag that localnode.RoleOf reads.
-func inRole(string, localnode.Flags) error { return nil }
+func inRole(string, []string) error { return nil }
 
 func verbatim(_, text string) (string, error) { return text, nil }
 
@@ -117,8 +117,7 @@ func (d networkDefaults) parseNAT(flag, text string) (bool, error) {
 // discovery returns the setter for --discover.
 func (s *settings) discovery(d networkDefaults) setter {
 	const lan, dht, none = localnode.DiscoverLAN, localnode.DiscoverDHT, localnode.DiscoverNone
-	return func(flag string, flags localnode.Flags) error {
-		methods := flags[flag]
+	return func(_ string, methods []string) error {
 		for _, method := range methods {
 			if !slices.Contains([]string{lan, dht, none}, method) {
 				return fmt.Errorf("--discover %q: choose %s, %s or %s", method, lan, dht, none)
