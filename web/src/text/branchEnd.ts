@@ -1,4 +1,4 @@
-// Says what has become of a block: the end of a branch in a lab, or a block that contains a payment.
+// Names the nodes that follow a block, for the tip of a lab's branch and for the blocks that contain a payment.
 import { areRivals, contains } from '../model/ancestry'
 import { listedTip } from '../model/lastDepth'
 import type { Store } from '../model/store'
