@@ -194,11 +194,23 @@ func TestMergeShowsNameThatIsCorrectedInOneRow(t *testing.T) {
 }
 
 func TestMergeContinuesAllRowsUnderCorrectedName(t *testing.T) {
-	f := folder{}
-	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, exercise.NotSolved)...)
-	f.edit(t, "marks.csv", "Di,lesson", "Diana,lesson")
-	f.mark(t, "marks.csv", lessonRows("Diana", 4, "b.txt", 1, exercise.Solved)...)
-	f.wantGrades(t, "Diana"+oneChapter+"1,,,,,")
+	for _, c := range []struct {
+		corrected     string
+		first, second []Row
+	}{
+		{"lesson", lessonRows("Di", 4, "a.txt", 1, exercise.NotSolved), lessonRows("Diana", 4, "b.txt", 1, exercise.Solved)},
+		{"lesson", lessonRows("Di", 4, "a.txt", 1, exercise.Solved), lessonRows("Diana", 4, "a.txt", 1, exercise.NotSolved)},
+		{"lesson", lessonRows("Di", 4, "a.txt", 1, exercise.Solved), lessonRows("Diana", 4, "a.txt", 1, "")},
+		{"safe", lessonRows("Di", 4, "a.txt", 1, exercise.Solved), lessonRows("Diana", 4, "a.txt", 0, exercise.Solved)},
+	} {
+		f := folder{}
+		f.mark(t, "marks.csv", c.first...)
+		f.edit(t, "marks.csv", "Di,"+c.corrected, "Diana,"+c.corrected)
+		for range 2 {
+			f.mark(t, "marks.csv", c.second...)
+			f.wantGrades(t, "Diana"+oneChapter+"1,,,,,")
+		}
+	}
 }
 
 func TestMergeRecognisesStudentInTwoAssignments(t *testing.T) {

@@ -136,12 +136,14 @@ func (t *Table) MergeRows(rows []Row, from Place) (students []*Student, kept []s
 			replaced[handIn{r.id, cellOf(name)}] = true
 		}
 	}
-	t.layout = listLayout(studentsIn(t.savedRows(), nil))
+	earlier := studentsIn(t.savedRows(), nil)
+	t.layout = listLayout(earlier)
 	t.merge(results, func(was cells) bool {
 		r := was.row()
 		errorIsGone := r.Result == exercise.Unreadable && (read[r.File] || from.covers(r))
 		return errorIsGone || replaced[handIn{r.id, r.File}]
 	})
+	t.keepCorrectedNames(earlier)
 	marked := map[string]*Row{}
 	for i, now := range results {
 		marked[now[fingerprint]] = &rows[i]

@@ -101,6 +101,32 @@ func detachCopiedRows(rows []Row) {
 	}
 }
 
+// correctedNames returns the names of the students whom the teacher has renamed.
+func correctedNames(students []*Student) map[handInKey]string {
+	names := map[handInKey]string{}
+	for _, r := range RowsOf(students) {
+		if key, ok := r.handInKey(); ok && r.edit == nameCell {
+			names[key] = r.Student
+		}
+	}
+	return names
+}
+
+// keepCorrectedNames follows a merge. If a student has handed in under the name that the teacher gave her, the row with
+// the correction now looks unedited. So her rows that this hand-in has not replaced get the correction.
+func (t *Table) keepCorrectedNames(earlier []*Student) {
+	before, after := correctedNames(earlier), correctedNames(studentsIn(t.merged, nil))
+	for i := range t.merged {
+		s := &t.merged[i]
+		r := s.was.row()
+		key, ok := r.handInKey()
+		if name := cellOf(before[key]); ok && name != "" && after[key] == "" && s.isOnlySaved() && s.was[student] != name {
+			s.row[t.column(student)] = name
+			s.was[student], s.intact = name, false
+		}
+	}
+}
+
 // shareCorrectedNames gives a name that the teacher has corrected in one row to all rows of that student. If two
 // corrections differ, that in the row of the Lesson counts.
 func shareCorrectedNames(rows []Row) {
