@@ -109,6 +109,14 @@ func (s *scene) isCatchingUp() bool {
 	return !s.InLab && sync != nil && (sync.Phase == string(node.PhaseSwitch) || sync.Target > sync.Height+maxLag)
 }
 
+// whyUnknown describes a transaction that the user has specified, but that the queried node does not know.
+func (s *scene) whyUnknown() string {
+	if s.isCatchingUp() {
+		return "the node does not know it yet: it is catching up"
+	}
+	return "the node does not know it: check the id and the network"
+}
+
 // branchLengths returns the last block that the highest tips of some groups of nodes share, and the number of blocks
 // that each group has added to it. If that block is unknown, root is nil, and the numbers are 0.
 func branchLengths(s *scene, t *timeline, groups [][]int) (root *block, built []uint64) {

@@ -128,12 +128,13 @@ func (l *labSource) noNodeError(labAnswers bool) error {
 // the viewpoint, or −1 if none does.
 func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node) {
 	updates, feeds := make([]*rpc.Timeline, len(views)), make([]*feed, len(views))
-	times := make([]time.Time, len(views))
+	trips := make([]roundTrip, len(views))
 	for i, n := range views {
 		feeds[i] = l.timeline.feedOf(n.Name)
 	}
 	first := slices.IndexFunc(views, func(n labview.Node) bool { return n.Trouble == "" })
 	l.v.Each(ctx, func(ctx context.Context, i int) {
+		trips[i].asked = l.now()
 		// All arrivals are needed, to show where a payment is not seen. After an error, the node is silent.
 		switch {
 		case i == first: // one node suffices to count the traffic
@@ -141,14 +142,14 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 		case views[i].Trouble == "":
 			updates[i], _ = feeds[i].fetchAll(ctx, l.v.Clients[i])
 		}
-		times[i] = l.now()
+		trips[i].answered = l.now()
 	})
 	s.At = l.now()
 	for i := range views {
 		n := labNode(&views[i])
 		if updates[i] != nil {
-			l.timeline.add(n.Key, updates[i], times[i], false)
-			l.payments.addArrivals(n.Key, updates[i], times[i])
+			l.timeline.add(n.Key, updates[i], trips[i], false)
+			l.payments.addArrivals(n.Key, updates[i], trips[i])
 			n.client, s.Traffic = l.v.Clients[i], cmp.Or(s.Traffic, updates[i].Traffic)
 		}
 		n.Tip = feeds[i].tip
@@ -158,7 +159,7 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 	s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent })
 	for _, i := range s.nodesWhere(func(n *sceneNode) bool { return n.client == nil }) {
 		if v := s.Viewpoint; v >= 0 {
-			l.addHeardTips(&s.Nodes[i], views[i].PeerID, &s.Nodes[v], updates[v], times[v])
+			l.addHeardTips(&s.Nodes[i], views[i].PeerID, &s.Nodes[v], updates[v], trips[v])
 		}
 		l.timeline.setTip(s.Nodes[i].Key, s.At, nil)
 	}
@@ -166,14 +167,14 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 
 // addHeardTips continues the tips of a silent node with those that the viewpoint has heard since the last poll. The
 // node may have fallen silent before the screen was opened, or just after a block.
-func (l *labSource) addHeardTips(n *sceneNode, peer string, viewpoint *sceneNode, u *rpc.Timeline, now time.Time) {
+func (l *labSource) addHeardTips(n *sceneNode, peer string, viewpoint *sceneNode, u *rpc.Timeline, trip roundTrip) {
 	i := slices.IndexFunc(u.Nodes, func(o rpc.TimelineNode) bool { return o.ID == peer })
 	if i < 0 {
 		return
 	}
 	f := l.timeline.feedOf(n.Key)
 	hasAnswered := f.cursor != "" && n.Tip != nil
-	for _, m := range l.timeline.heardMoves(viewpoint.Key, u, now, i) {
+	for _, m := range l.timeline.heardMoves(viewpoint.Key, u, trip, i) {
 		if hasAnswered && m.tip.Height <= n.Tip.Height { // a claim can arrive after a later answer
 			continue
 		}

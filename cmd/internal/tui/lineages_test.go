@@ -2,7 +2,6 @@ package tui
 
 import (
 	"testing"
-	"time"
 
 	"cairn/chain"
 	"cairn/rpc"
@@ -28,7 +27,7 @@ func TestDepthOfIsNeverGuessedAcrossMissingBlocks(t *testing.T) {
 		{[]rpc.BlockName{name(side, 90), name(side, 71), name(common, 70)}, "0", "?"},
 		{[]rpc.BlockName{name(common, 200), name(common, 71), name(common, 70)}, "0", "-1"},
 	} {
-		line.add(selfKey, &rpc.Timeline{Lineages: []rpc.Lineage{{Blocks: step.lineage}}}, time.Time{}, true)
+		line.add(selfKey, &rpc.Timeline{Lineages: []rpc.Lineage{{Blocks: step.lineage}}}, roundTrip{}, true)
 		if a, b := line.depthOf(own, behind), line.depthOf(own, forked); a.String() != step.behind || b.String() != step.forked {
 			t.Errorf("after %v, the depths are %v and %v, want %s and %s", step.lineage, a, b, step.behind, step.forked)
 		}

@@ -116,8 +116,8 @@ func (l *paymentList) wantedArrivals() int {
 }
 
 // addArrivals records the payments in a node's answer to gettimeline. Of a burst, only the last ones can be listed.
-func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
-	local, considered := clockOf(u, now), queuedPerRow*l.wantedArrivals()
+func (l *paymentList) addArrivals(key string, u *rpc.Timeline, trip roundTrip) {
+	local, considered := clockOf(u, trip), queuedPerRow*l.wantedArrivals()
 	txs := u.Txs
 	if !l.started {
 		txs = slices.Concat(u.Earlier, txs)
@@ -140,7 +140,7 @@ func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
 		}
 	}
 	if !u.Whole { // otherwise the double spends may be hours old
-		l.addConflicts(u.Conflicts, now)
+		l.addConflicts(u.Conflicts, trip.answered)
 	}
 }
 

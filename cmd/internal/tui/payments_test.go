@@ -88,7 +88,7 @@ func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
 		for i := range 150 {
 			u.Txs = append(u.Txs, rpc.TimelineTx{ID: cmdtest.ID(fmt.Sprint(round, " ", i))})
 		}
-		l.addArrivals("node1", u, time.UnixMilli(0))
+		l.addArrivals("node1", u, roundTrip{time.UnixMilli(0), time.UnixMilli(0)})
 		l.forgetOld()
 	}
 	if len(l.queue) != l.maxQueued() || len(l.byID) > 2*keptArrivals+l.maxQueued() {

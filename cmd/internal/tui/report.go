@@ -53,6 +53,7 @@ type change struct {
 	rpc.FinalityInfo
 
 	names        cmdutil.PeerNames
+	whyUnknown   string // describes each transaction in Unknown
 	summary      string // set only if more payments are unsettled than lines are printed
 	networkNews  string // set only if Network differs from the previous poll
 	stallNews    string // set only if Stall differs from the previous poll
@@ -140,7 +141,7 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 	c := &change{
 		Height: a.Self.Height, Tip: s.Tips.ID, Undone: int(s.Undone), Came: int(s.Came), Waiting: s.Status.Pool.Count,
 		Nodes: nodeTips(a), Txs: []watched{}, Missing: query.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
-		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a),
+		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a), whyUnknown: s.whyUnknown(),
 	}
 	c.networkNews = cmdutil.Unless(c.Network == r.last.Network, "on network "+c.Network)
 	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
@@ -236,7 +237,7 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
 	for _, id := range c.Unknown {
-		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, abbreviate(id.String()))
+		fmt.Fprintf(out, "%s  tx %s  %s\n", indent, abbreviate(id.String()), c.whyUnknown)
 	}
 	for _, tx := range c.Txs {
 		tx.print(out, indent, c.names, abbreviate)

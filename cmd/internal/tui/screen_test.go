@@ -15,6 +15,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/converge"
 	"cairn/converge/stall"
@@ -438,12 +439,43 @@ func TestNodeSourceContinuesAfterNodeRestart(t *testing.T) {
 }
 
 func TestTimelineCorrectsWrongClock(t *testing.T) {
-	now := time.UnixMilli(1e12)
-	line := newTimeline()
-	ahead := now.Add(40 * time.Second).UnixMilli()
-	line.add("ann", &rpc.Timeline{Now: ahead, Blocks: []block{{Height: 7}}, Moves: []rpc.TimelineMove{{ahead - 1000, 0, 0}}}, now, false)
-	if line.tipAt("ann", now.Add(-time.Second)) == nil || line.tipAt("ann", now.Add(-2*time.Second)) != nil {
-		t.Errorf("%+v", line.moves)
+	asked := time.UnixMilli(1e12)
+	for _, c := range []struct{ ahead, readAfter, answeredAfter time.Duration }{
+		{40 * time.Second, 0, 0},
+		{-40 * time.Second, time.Second, 2 * time.Second},
+		{0, 0, 3 * time.Second},
+		{0, 3 * time.Second, 3 * time.Second},
+	} {
+		moved, line := asked.Add(-time.Second), newTimeline()
+		line.add("ann", &rpc.Timeline{
+			Now: asked.Add(c.readAfter + c.ahead).UnixMilli(), Blocks: []block{{Height: 7}},
+			Moves: []rpc.TimelineMove{{moved.Add(c.ahead).UnixMilli(), 0, 0}},
+		}, roundTrip{asked, asked.Add(c.answeredAfter)}, false)
+		if got := line.moves["ann"][0].at; !got.Equal(moved) {
+			t.Errorf("%+v: the move is shifted by %v", c, got.Sub(moved))
+		}
+	}
+}
+
+func TestUnknownIDIsNotBlamedOnUserWhileNodeCatchesUp(t *testing.T) {
+	w := story(t, false, 2, calm)
+	source := w.source.(*nodeSource)
+	source.payments, w.polled = newPaymentList([]chain.Hash{cmdtest.ID("unseen")}, maxShown), nil
+	w.poll()
+	s := w.screen(80, 24)
+	for says, sync := range map[string]*rpc.Sync{
+		"does not know it: check the id":          nil,
+		"does not know it yet: it is catching up": {Phase: "blocks", Height: 10, Target: 900},
+	} {
+		s.now.Status.Sync = sync
+		var lines strings.Builder
+		r := reporter{source: source}
+		r.changeOf(s.now, nil).print(&lines, func(id string) string { return id })
+		for _, text := range []string{s.text(), lines.String()} {
+			if !strings.Contains(text, says) {
+				t.Errorf("%q is missing:\n%s", says, text)
+			}
+		}
 	}
 }
 

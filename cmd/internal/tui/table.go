@@ -167,7 +167,7 @@ func (s *screen) paymentLines(width int) []string {
 		tx := &s.now.Txs[i]
 		start := pointer(i == s.cursor) + left(tx.route(), t.route) + "  " + right(tx.amount(), t.amount)
 		if tx.Unknown {
-			lines = append(lines, start+warnStyle.paint("  the node does not know it: check the id and the network"))
+			lines = append(lines, start+warnStyle.paint("  "+s.now.whyUnknown()))
 			continue
 		}
 		lines = append(lines, t.row(start, func(c column) string { return tx.least(c.nodes).bar(t.cell) }, tx.verdictCell(t.narrow)))

@@ -83,18 +83,23 @@ func (t *timeline) cursorOf(key string) string {
 	return ""
 }
 
-// clockOf returns a function that converts the times in a node's answer, which arrived now, to this machine's clock.
-func clockOf(u *rpc.Timeline, now time.Time) func(int64) time.Time {
-	ahead := time.UnixMilli(u.Now).Sub(now)
-	if ahead.Abs() < clockTolerance {
+// roundTrip has the times at which a request was sent, and at which its answer arrived.
+type roundTrip struct{ asked, answered time.Time }
+
+// clockOf returns a function that converts the times in a node's answer to this machine's clock. The node has read its
+// clock at some time during the round trip, so a slow answer proves no difference.
+func clockOf(u *rpc.Timeline, trip roundTrip) func(int64) time.Time {
+	half := trip.answered.Sub(trip.asked) / 2
+	ahead := time.UnixMilli(u.Now).Sub(trip.asked.Add(half))
+	if ahead.Abs() < half+clockTolerance {
 		ahead = 0
 	}
 	return func(ms int64) time.Time { return time.UnixMilli(ms).Add(-ahead) }
 }
 
 // add merges a node's answer. If hearsay is true, it also records what the node has heard of its peers' tips.
-func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool) {
-	f, local := t.feedOf(key), clockOf(u, now)
+func (t *timeline) add(key string, u *rpc.Timeline, trip roundTrip, hearsay bool) {
+	f, local := t.feedOf(key), clockOf(u, trip)
 	f.cursor = u.Cursor
 	if u.Whole {
 		clear(f.numbers)
@@ -121,9 +126,9 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 		}
 	}
 	if hearsay {
-		t.addStatedTips(u.Nodes, now)
+		t.addStatedTips(u.Nodes, trip.answered)
 	}
-	t.setTip(key, now, f.tip) // the node may have been silent until now
+	t.setTip(key, trip.answered, f.tip) // the node may have been silent until now
 }
 
 // addStatedTips adds the tips of the peers that are heard, but whose last moves or blocks are no longer recorded.
@@ -155,10 +160,10 @@ func (t *timeline) claimedBlock(id chain.Hash, height uint64) *block {
 	return cmp.Or(t.blocks[id], &block{ID: id, Height: height})
 }
 
-// heardMoves returns the moves of a peer in a node's answer, which has been added at the given time. It omits tips
-// without a known parent, which the peer may have invented.
-func (t *timeline) heardMoves(key string, u *rpc.Timeline, now time.Time, peer int) (moves []move) {
-	local := clockOf(u, now)
+// heardMoves returns the moves of a peer in a node's answer, which has been added. It omits tips without a known
+// parent, which the peer may have invented.
+func (t *timeline) heardMoves(key string, u *rpc.Timeline, trip roundTrip, peer int) (moves []move) {
+	local := clockOf(u, trip)
 	for _, m := range u.Moves {
 		tip := t.feedOf(key).numbers[m[2]]
 		if m[1] != int64(peer) || tip == nil {

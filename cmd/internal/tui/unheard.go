@@ -55,7 +55,7 @@ func (u *unheardNode) Call(ctx context.Context, method string, out any, params .
 // A nodeReport is what a node says about itself.
 type nodeReport struct {
 	update *rpc.Timeline
-	at     time.Time // when the update arrived
+	trip   roundTrip // of the update
 	tips   rpc.ConvergenceInfo
 }
 
@@ -123,11 +123,12 @@ func (ns *nodeSource) fetchReports(ctx context.Context) {
 
 // fetchReport returns nil if the node does not answer. It requests all arrivals, to show where a payment is not seen.
 func (ns *nodeSource) fetchReport(ctx context.Context, node *rpc.Client, cursor string) *nodeReport {
+	asked := ns.now()
 	update, err := (&feed{cursor: cursor}).fetch(ctx, node, rpc.MaxTimelineTxs)
 	if err != nil {
 		return nil
 	}
-	r := &nodeReport{update: update, at: ns.now()}
+	r := &nodeReport{update: update, trip: roundTrip{asked, ns.now()}}
 	if node.Call(ctx, "getconvergence", &r.tips) != nil {
 		return nil
 	}
@@ -140,7 +141,7 @@ func (ns *nodeSource) addReport(key string, r *nodeReport) {
 	if r == nil {
 		return
 	}
-	ns.timeline.add(key, r.update, r.at, false)
+	ns.timeline.add(key, r.update, r.trip, false)
 	arrivals, all := &rpc.Timeline{Now: r.update.Now}, slices.Concat(r.update.Earlier, r.update.Txs)
 	for i, tx := range all {
 		isNews := ns.othersPayments && i >= len(all)-maxShown
@@ -149,7 +150,7 @@ func (ns *nodeSource) addReport(key string, r *nodeReport) {
 			arrivals.Txs = append(arrivals.Txs, tx)
 		}
 	}
-	ns.payments.addArrivals(key, arrivals, r.at)
+	ns.payments.addArrivals(key, arrivals, r.trip)
 }
 
 // describeUnheard gives a node of the scene the newest state that is known: from its answer, from the selected node, or
