@@ -44,6 +44,7 @@ func (n *node) expectStoppedAt(t *testing.T, tip string) {
 // 100 blocks, the reorganisation is a long one, and also keeps payments with too many ancestors for the mempool.
 func TestDBImportKeepsPaymentsOfOldBranch(t *testing.T) {
 	testenv.SkipIfShort(t)
+	t.Parallel()
 	p := chain.Regtest()
 	pay := func(key int, fee chain.Amount) *chain.Tx {
 		return chaintest.Pay(p, chaintest.Funds(p, key), chaintest.Key(key), fee)
@@ -91,6 +92,7 @@ func TestDBImportKeepsPaymentsOfOldBranch(t *testing.T) {
 // The invalidated branch is shorter or longer than the window that a starting node loads. Its rivals, if any, tie.
 func TestDBImportAndReindexRespectInvalidatedBlocks(t *testing.T) {
 	testenv.SkipIfShort(t)
+	t.Parallel()
 	for _, c := range []struct{ length, rivals int }{{5, 0}, {5, 3}, {2100, 0}, {2100, 1}} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			t.Parallel()

@@ -101,6 +101,7 @@ func (ty *typist) enter(line string) string {
 
 // Nodes in the foreground work without a pause, in whatever order they and their wallets are created.
 func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
+	t.Parallel()
 	for _, order := range []string{"0123", "3210", "2031"} {
 		t.Run(order, func(t *testing.T) {
 			y := newTypist(newSlowUser(t, "waits for ten blocks of a real miner"), chain.Dev())
@@ -215,6 +216,7 @@ func TestSuggestedCommandsWorkAsPrinted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts thirty nodes")
 	}
+	t.Parallel()
 	for name, steps := range situations {
 		for i, more := 0, true; more; i++ { // suggestions may be alternatives, so each gets a situation of its own
 			more = false

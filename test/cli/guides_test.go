@@ -57,6 +57,7 @@ func returnToDev(r *reader) { r.env = append(r.env, "CAIRN_NETWORK_FILE="+r.path
 
 // Each guide works after the README, and the README after it.
 func TestGuidesOnRealNodes(t *testing.T) {
+	t.Parallel()
 	const slow = "types dozens of commands, and waits for real miners"
 	for _, g := range guides {
 		steps := transcript(t, page(t, g.page))

@@ -596,6 +596,7 @@ func TestNewNetworkWithTheNameOfADeletedClassIsNotPaused(t *testing.T) {
 }
 
 func TestStudentsMineOnWhileTheTeacherIsAway(t *testing.T) {
+	t.Parallel()
 	const mining = " --mine --threads 1 --hashrate 100"
 	const blocksInAMinute = 25
 	for name, leave := range map[string]func(teacher *desk) (comeBack func()){

@@ -63,6 +63,7 @@ func TestStartWaitsForSuspendedOneAndSaysSo(t *testing.T) {
 }
 
 func TestRemovalDeletesNothingAfterSignalAtLock(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		line, answer string
 		signal       syscall.Signal
@@ -101,6 +102,7 @@ func (ty *typist) enterAsOnSMB(dir, line string) {
 }
 
 func TestStopAndRestartWorkIfLockedFileCannotBeRead(t *testing.T) {
+	t.Parallel()
 	for command, want := range map[string]string{"stop": "stopped", "restart": "running"} {
 		t.Run(command, func(t *testing.T) {
 			y := newTypist(newSlowUser(t, "traces a command"), chain.Regtest())

@@ -19,6 +19,7 @@ func TestMain(m *testing.M) {
 // TestCommandLineScriptsInTestdataPass runs the command lines in testdata/script.
 func TestCommandLineScriptsInTestdataPass(t *testing.T) {
 	testenv.SkipIfShort(t)
+	t.Parallel()
 	path := filepath.Dir(cairntest.Program(t)) + string(os.PathListSeparator) + os.Getenv("PATH")
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",

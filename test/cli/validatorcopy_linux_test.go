@@ -50,6 +50,7 @@ func (c *club) expectVotes(name string) {
 }
 
 func TestValidatorVotesAtOnceUnlessItsOriginalMayRun(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		stop os.Signal
 		then func(*club) (folder string)
