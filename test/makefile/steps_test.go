@@ -6,11 +6,13 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/test/testfile"
 	"cairn/test/testproc"
@@ -133,6 +135,42 @@ func TestPortableTestsCoverEachPackageWithOnlyGo(t *testing.T) {
 }
 
 // The output of go test passes through another program, which must not hide a failure.
+func TestPageIsLintedAgainAfterFailureChangeOrDeletion(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.provide("mkdir", "mv", "touch")
+	w.write(filepath.Join(w.dir, "tools", "scripts", "require.sh"), "#!/bin/sh\n")
+	source, terms := filepath.Join(w.dir, "web", "src", "a.ts"), filepath.Join(w.dir, "lab", "terms", "terms.json")
+	w.write(source, "")
+	w.write(terms, "")
+	lints := func(exitCode string) bool {
+		w.write(filepath.Join(w.path, "npm"), "#!/bin/sh\necho linted\nexit "+exitCode+"\n")
+		out, _ := w.run("make", "web-lint")
+		return strings.Contains(out, "linted")
+	}
+	if !lints("1") || !lints("0") {
+		t.Fatal("the linters do not run until they pass")
+	}
+	// File times can be coarser than the time between two commands.
+	future := time.Now().Add(time.Hour)
+	for _, changed := range []string{source, terms, filepath.Dir(source)} { // a deletion changes the folder
+		if err := os.Chtimes(filepath.Join(w.dir, "bin", "web-lint.passed"), future, future); err != nil {
+			t.Fatal(err)
+		}
+		if lints("0") {
+			t.Error("the linters run without a change")
+		}
+		if err := os.Chtimes(changed, future, future.Add(time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		if !lints("0") {
+			t.Errorf("the linters ignore a change of %s", changed)
+		}
+		if err := os.Chtimes(changed, future, future); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 func TestShortTestsFailIfGoTestFails(t *testing.T) {
 	w := newTreeForSteps(t)
 	w.write(filepath.Join(w.path, "go"), "#!/bin/sh\n[ \"$1\" != test ]\n")
