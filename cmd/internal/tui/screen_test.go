@@ -496,11 +496,3 @@ func TestTruncationToWidthDropsWholeWords(t *testing.T) {
 		}
 	}
 }
-
-// tipAt returns a node's tip at a time, or nil if it is unknown.
-func (t *timeline) tipAt(key string, at time.Time) *block {
-	if list := t.movesSince(key, at); len(list) > 0 && !list[0].at.After(at) {
-		return list[0].tip
-	}
-	return nil
-}
