@@ -123,8 +123,8 @@ func TestShortTestsCoverEachUnitPackageWithOnlyGo(t *testing.T) {
 
 func TestCheckCoversEachUnitPackageOnce(t *testing.T) {
 	want := slices.DeleteFunc(slices.Clone(somePackages), func(name string) bool { return name == "cairn/test/lab" })
-	if got := newTreeForSteps(t).testedPackages(somePackages, "check-unit"); !slices.Equal(got, want) {
-		t.Errorf("make check-unit tests %v, want %v", got, want)
+	if got := newTreeForSteps(t).testedPackages(somePackages, "check-commands", "check-unit"); !slices.Equal(got, want) {
+		t.Errorf("make check tests %v, want %v", got, want)
 	}
 }
 
