@@ -14,10 +14,10 @@ import (
 
 // release is the version of this source code. If the code is not tagged yet, it is the version that will be released
 // next.
-const release = "0.29.0"
+const release = "0.30.0"
 
 // version is the version of this program. It consists of the release and, unless the commit is tagged, the id of the
-// commit, as in 0.29.0-1a2b3c4d. The Makefile sets version. In other builds, it is derived from the build information
+// commit, as in 0.30.0-1a2b3c4d. The Makefile sets version. In other builds, it is derived from the build information
 // that the go command adds.
 var version = release
 

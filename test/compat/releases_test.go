@@ -50,6 +50,7 @@ var releases = []release{
 	{"0.26.0", "1314ae4e"},
 	{"0.27.0", "ff6fc78b"},
 	{"0.28.0", "de73058f"},
+	{"0.29.0", "3e0a4e6a"},
 }
 
 const (
@@ -67,6 +68,7 @@ const (
 	firstWithHomework   = "0.26.0" // first release with NAME.inviter and chain/apart; see homework_test.go
 	firstWithPlaces     = "0.27.0" // first release with folder_id, first_id, one_wallet and escaped paths; see places_test.go
 	firstWithAbsent     = "0.28.0" // first release with last_ips, unfetched and in-use.json; see absent_test.go
+	firstWithTables     = "0.29.0" // first release with tables of payments and attack records; see tables_test.go
 )
 
 var newest = releases[len(releases)-1]
