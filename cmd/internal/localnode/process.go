@@ -53,6 +53,9 @@ func (p Process) holdsDirectory() bool {
 // WasKilled reports whether the last process of a stopped node ended without releasing its directory.
 func (n Node) WasKilled() bool { return dirlock.IsUnreleased(n.Dir) }
 
+// WasKilledHere reports whether the node is known to have been killed: it runs neither here nor on another computer.
+func (n Node) WasKilledHere() bool { return !n.IsRunning() && n.WasKilled() && n.OtherComputer() == "" }
+
 // LockStarts waits until no other command of this user is starting a node. Nodes that start one at a time see each
 // other's ports and addresses. Closing the file releases the lock.
 func LockStarts(ctx context.Context) (*os.File, error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 )
@@ -54,7 +55,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		sayClass(env, out, class)
 		switch {
 		case len(peers) > 0:
-			sayPeers(out, peers, names)
+			sayPeers(out, peers, names, forkedPeers(&known.Agreement))
 		case net.Active:
 			cmdutil.Wrap(out, "", env.WithSameNode("no peers: `cairn peers add HOST:PORT` connects to one"))
 		default:
@@ -62,6 +63,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		}
 		sayUnreached(out, added, names)
 		sayWhoCounts(out, &known.Agreement)
+		cmdutil.WrapNote(out, "", new(KilledPeers).Note(&known.Agreement, known.StallOfNode()))
 		PrintStall(env, node, out)
 	})
 }
@@ -93,10 +95,24 @@ func whyUnreached(a rpc.AddedNode) string {
 	return "the node keeps trying"
 }
 
-func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames) {
+// forkedPeers returns the ids of the peers whose tip neither is on the node's chain nor extends it. The agreement must
+// be that about the node's own tip.
+func forkedPeers(a *rpc.Agreement) map[string]bool {
+	forked := map[string]bool{}
+	for _, o := range a.Peers {
+		if o.Depth != nil {
+			forked[o.Peer] = *o.Depth == converge.Off
+		} else { // the node lacks the header, which it would have if that were on its chain
+			forked[o.Peer] = o.Tip != nil && o.Height <= a.Self.Height
+		}
+	}
+	return forked
+}
+
+func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked map[string]bool) {
 	var full, short cmdutil.Table
-	full.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS")
-	short.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS")
+	full.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
+	short.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
 	for _, p := range peers {
 		way, height, heard := "out", "?", "never"
 		if p.Inbound {
@@ -107,8 +123,9 @@ func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames) {
 		}
 		tip, ping := idOr(out, p.Tip, "?"), fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
 		program, _, _ := strings.Cut(p.Agent, "(")
-		full.Row(rpc.Clean(p.ID), way, height, tip, heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address))
-		short.Row(names.Label(p.ID), way, height, tip, heard, ping, rpc.Clean(program), rpc.Clean(shortAddress(p.Address)))
+		remark := cmdutil.Unless(!forked[p.ID], "on a fork")
+		full.Row(rpc.Clean(p.ID), way, height, tip, heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address), remark)
+		short.Row(names.Label(p.ID), way, height, tip, heard, ping, rpc.Clean(program), rpc.Clean(shortAddress(p.Address)), remark)
 	}
 	fitted(out, full, short, "AGENT", "PING", "HEARD", "ADDRESS", "TIP").Print(out, "")
 	for _, p := range peers {

@@ -25,7 +25,7 @@ func TestPeersFitTerminal(t *testing.T) {
 	} {
 		out, names := &cmdutil.OutputBuffer{Width: width}, cmdutil.PeerNames{id: name}
 		sayClass(nil, out, class)
-		sayPeers(out, []rpc.Peer{peer}, names)
+		sayPeers(out, []rpc.Peer{peer}, names, nil)
 		sayUnreached(out, []rpc.AddedNode{{Address: at + "/p2p/" + id}}, names)
 		if !cmdutil.Fits(out, out.String()) {
 			t.Errorf("too wide for %d columns:\n%s", width, out)
@@ -51,5 +51,25 @@ func TestPeersListsClassmatesFirst(t *testing.T) {
 	s.ExpectEscaped(t)
 	if !strings.HasPrefix(s.Out, "PAY AS") {
 		t.Error(s.Out)
+	}
+}
+
+func TestPeersMarksTipsOnForks(t *testing.T) {
+	a := cmdtest.Agreement("1 1 0 2 -1 ? ? ?") // the same tip, behind, ahead, on a fork, and three unknown ones
+	a.Peers[4].Tip = new(cmdtest.ID("not higher"))
+	a.Peers[5].Tip, a.Peers[5].Height = new(cmdtest.ID("higher")), a.Self.Height+1
+	var peers []rpc.Peer
+	for _, o := range a.Peers {
+		peers = append(peers, rpc.Peer{ID: o.Peer, Tip: o.Tip, Height: o.Height, Address: "/ip4/192.168.178.123/tcp/20421"})
+	}
+	for _, width := range []int{0, 80, 50} {
+		out := &cmdutil.OutputBuffer{Width: width}
+		sayPeers(out, peers, nil, forkedPeers(&a))
+		rows := strings.Split(out.String(), "\n")[1:]
+		for i := range peers {
+			if isMarked := strings.HasSuffix(rows[i], "on a fork"); isMarked != (i == 3 || i == 4) {
+				t.Errorf("the mark of peer %d is wrong in %d columns:\n%s", i, width, out)
+			}
+		}
 	}
 }

@@ -81,9 +81,7 @@ func adviseAfterReboot(n localnode.Node) string {
 		return ""
 	}
 	nodes := localnode.List().On(n.Params)
-	killed := nodes.Where(func(n localnode.Node) bool {
-		return !n.IsRunning() && n.WasKilled() && n.OtherComputer() == "" && !n.IsService()
-	})
+	killed := nodes.Where(func(n localnode.Node) bool { return n.WasKilledHere() && !n.IsService() })
 	isAmongThem := len(killed.Except(n.Dir)) < len(killed)
 	if !isAmongThem || len(nodes) < 2 || len(killed) < len(nodes) {
 		return ""

@@ -57,6 +57,8 @@ type change struct {
 	summary      string // set only if more payments are unsettled than lines are printed
 	networkNews  string // set only if Network differs from the previous poll
 	stallNews    string // set only if Stall differs from the previous poll
+	killed       string // as in scene
+	killedNews   string // set only if killed differs from the previous poll
 	finalityNews string // set only if FinalityNote differs from the previous poll
 }
 
@@ -125,7 +127,7 @@ func (r *reporter) reportIfChanged(c *change, tell func(*change) error) error {
 	if err != nil {
 		return err
 	}
-	if bytes.Equal(now, r.said) && c.stallNews == "" {
+	if bytes.Equal(now, r.said) && c.stallNews == "" && c.killedNews == "" {
 		return nil
 	}
 	c.Time, r.said = time.Now(), now
@@ -148,6 +150,8 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
 		c.stallNews = query.LocalStallNote(r.source.env, c.Stall)
 	}
+	c.killed = s.Killed
+	c.killedNews = cmdutil.Unless(c.killed == r.last.killed, c.killed)
 	if s.Busy && s.Traffic != nil {
 		c.summary = summary(s.Traffic)
 	}
@@ -232,6 +236,7 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 	fmt.Fprintln(out, abbreviate(fmt.Sprintf("%s  height %d %v%s  %s  %d waiting", at, c.Height, c.Tip, final, peersWords(c), c.Waiting)))
 	cmdutil.WrapNote(out, indent+"  ", c.networkNews)
 	cmdutil.WrapNote(out, indent+"  ", c.stallNews)
+	cmdutil.WrapNote(out, indent+"  ", c.killedNews)
 	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
 	if c.Undone > 0 {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
