@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,27 @@ func TestFriendKeepsHerNameAsMinerAndAfterHerGoodbye(t *testing.T) {
 	hub.until("peer_names omits ann", func() bool { return peerNames() == 0 })
 	expectNames()
 	expectError(t, hub.try("send", "peer:ann", "1"), 1, "ann")
+}
+
+// The hub's new computer does not know the coin by its name.
+func TestMovedHubOfOwnCoinCanBeJoinedAndPaid(t *testing.T) {
+	before, after, ann := newSlowUser(t, "starts three nodes"), newUser(t), newUser(t)
+	for _, u := range []*user{before, after, ann} {
+		t.Cleanup(func() { u.run("node", "stop", "--all") })
+	}
+	port, moved := testproc.FreePort(t), after.path("hub")
+	before.run("network", "new", "pals", "--difficulty", "100", "--maturity", "1")
+	before.run("node", "start", "--network", "pals", "--name", "hub", "--invite", "--listen", port, "--rpc", "0")
+	before.run("node", "stop", "--all")
+	before.must(os.Rename(before.path(".cairn", "pals"), moved))
+
+	after.run("node", "start", "--data-dir", moved)
+	after.run("node", "restart", "--data-dir", moved)
+	ann.run("node", "start", "--join", "localhost:"+port, "--name", "ann", "--listen", "0", "--rpc", "0")
+	ann.until("the hub offers an address", func() bool { return strings.Contains(ann.run("peers", "--network", "pals"), "peer:hub ") })
+	ann.run("mine", "generate", "2", "--network", "pals")
+	ann.run("send", "peer:hub", "5", "--network", "pals")
+	after.until("the hub is paid", func() bool { return strings.Contains(after.run("wallet", "history", "--data-dir", moved), "+5") })
 }
 
 func TestWalletWithARemoteNode(t *testing.T) {

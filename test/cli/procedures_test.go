@@ -178,9 +178,11 @@ func TestServiceHostsOwnCoin(t *testing.T) {
 }
 
 func TestServiceRestoresBackupOfOwnCoin(t *testing.T) {
-	s := newServer(t, "restarts a node three times", " --mine", "")
+	s := newServer(t, "restarts a node four times", " --mine", "")
 	m, steps := s.manual, s.manual.ownCoinSteps()
 	s.follow(steps.moveAway, steps.createCoin, steps.editToHost, "systemctl start",
 		"cairn mine generate 2 --data-dir $SERVICE; TIP=$(tip)",
-		m.procedure("maintenance.md", "Back up"), m.procedure("maintenance.md", "Restore a backup"), `test "$(tip)" = $TIP`)
+		m.procedure("maintenance.md", "Back up"), m.procedure("maintenance.md", "Restore a backup"), `test "$(tip)" = $TIP`,
+		"cp $SERVICE/{chain.cairn,network.json} .; systemctl stop; rm -r $SERVICE", // the computer is lost
+		m.procedure("maintenance.md", "Restore your own coin on a new computer"), `test "$(tip)" = $TIP`)
 }

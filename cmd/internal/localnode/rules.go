@@ -2,6 +2,7 @@ package localnode
 
 import (
 	"fmt"
+	"slices"
 
 	"cairn/chain"
 )
@@ -29,6 +30,15 @@ func (n Node) Original() *chain.Params {
 		return p
 	}
 	return nil
+}
+
+// HasNamedNetwork reports whether the node's network is a named one: on this computer, or on the one from which its
+// folder has come.
+func (n Node) HasNamedNetwork() bool {
+	if n.Params == nil || slices.Contains(chain.Networks(), n.Params.Name) {
+		return false
+	}
+	return n.Last.Rules == RulesByName || IsNamedNetwork(n.Params)
 }
 
 // MayChangeRules reports whether the Original may replace the node's copy of the rules, which binds only while the node

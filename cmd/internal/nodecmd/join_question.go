@@ -197,7 +197,7 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags, 
 		wish = "class"
 	}
 	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Target().Nodes(), wish), flagWords(kept))
-	if needsFileToJoin(n.Params) {
+	if needsFileToJoin(n.Params, localnode.IsNamedNetwork(n.Params)) {
 		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, datadir.Network))
 	} else if public(n.Params) && localnode.RoleOf(kept).JoinsByAddress() {
 		line += " --network " + n.Params.Name

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 )
 
 func codeAt(t *testing.T, network, at string) joinCode {
@@ -69,16 +70,28 @@ func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 		"HOST:29421 to --join\n":                               chain.Dev(),
 	} {
 		var out strings.Builder
-		sayInvitation(&out, false, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
+		sayInvitation(&out, localnode.Node{Params: p}, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q does not contain %q", out.String(), want)
 		}
 	}
 }
 
+func TestInvitationOfMovedNodeNeedsNoFile(t *testing.T) {
+	club := networkWithByte(t, "club")
+	for source, needsFile := range map[localnode.RulesSource]bool{localnode.RulesByName: false, localnode.RulesFromFile: true, "": true} {
+		var out strings.Builder
+		n := localnode.Node{Params: club, Last: localnode.Start{Rules: source}}
+		sayInvitation(&out, n, "network.json", []string{"/ip4/192.168.1.20/tcp/29421"})
+		if strings.Contains(out.String(), "--network-file") != needsFile {
+			t.Errorf("with rules from %q:\n%s", source, &out)
+		}
+	}
+}
+
 func TestInvitationListsLinkLocalAddressesLast(t *testing.T) {
 	var out strings.Builder
-	sayInvitation(&out, true, chain.Dev(), "", []string{"/ip4/169.254.3.4/tcp/29421", "/ip4/192.168.1.20/tcp/29421"})
+	sayInvitation(&out, localnode.Node{Params: chain.Dev()}, "", []string{"/ip4/169.254.3.4/tcp/29421", "/ip4/192.168.1.20/tcp/29421"})
 	if lines := strings.Split(out.String(), "\n"); !strings.Contains(lines[0], "192.168.1.20") || !strings.Contains(lines[1], "169.254.3.4") {
 		t.Errorf("got\n%s", &out)
 	}

@@ -117,7 +117,7 @@ func (m startMessage) invitation() string {
 		return ""
 	}
 	var text strings.Builder
-	sayInvitation(&text, m.Start.Background, m.Params, cmp.Or(m.env.Target().NetworkFile.Value, datadir.Network), m.started.PeerAddrs)
+	sayInvitation(&text, m.Node(), cmp.Or(m.env.Target().NetworkFile.Value, datadir.Network), m.started.PeerAddrs)
 	return text.String()
 }
 

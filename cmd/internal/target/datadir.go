@@ -102,8 +102,8 @@ func (t Target) NamedNetwork() (*chain.Params, error) {
 	if path == "" {
 		p, err := localnode.Network(name)
 		if errors.Is(err, localnode.ErrNoNetwork) {
-			err = Usagef("%w; create one with `cairn network new NAME`, name a node's directory with --data-dir, or give its --network-file",
-				t.Network.blame(err))
+			err = Usagef("%w; for a network from another computer, give its --network-file, or only the --data-dir of one of its nodes; "+
+				"`cairn network new NAME` creates one with a new genesis", t.Network.blame(err))
 		}
 		return p, err
 	}
