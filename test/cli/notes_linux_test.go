@@ -63,6 +63,24 @@ func TestWaitJudgesAKilledNodeByItsNote(t *testing.T) {
 	y.until("the wait is held again", func() bool { return y.convergence(alone, "home").Verdict.Outcome == "not yet" })
 }
 
+// Ben does not mine, so his absence holds up no verdict, and no stall names him.
+func TestCommandsNameAKilledNode(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts two nodes"), chain.Regtest())
+	y.enter("cairn node start")
+	y.enter("cairn node start ben")
+	block := y.generate(1, "home")[0]
+	y.enter("cairn wait --confirmations 1 --nodes 2 " + block)
+	screen, _ := y.terminal(y.shell("cairn watch"))
+	lines := testproc.Background(y, y.shell("cairn watch"))
+	y.crash("ben", 1)
+
+	const note = "ben was killed: run `cairn node start ben`"
+	y.until("peers names ben", func() bool { return strings.Contains(y.enter("cairn peers"), note) })
+	expectText(t, y.enter("cairn wait --confirmations 1 --nodes 1 "+block), note)
+	screen.sees(note, 1)
+	lines.AwaitOutput(note)
+}
+
 func TestWaitIgnoresAStoppedNodeOnAnInvalidatedBranch(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts two nodes"), chain.Regtest())
 	y.enter("cairn node start")
