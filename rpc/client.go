@@ -187,7 +187,7 @@ func (c *Client) unreachableError(err error) error {
 			return fmt.Errorf("%w at %s: %s", ErrNoNode, c.addr, advice)
 		}
 		return fmt.Errorf("%w at %s: %s (%v)", ErrNoNode, c.addr,
-			cmp.Or(advice, "start one with `cairn node`, or name another with --rpc"), cause(err))
+			cmp.Or(advice, "start one with `cairn node start`, or name another with --rpc"), cause(err))
 	}
 	if errors.Is(err, errPeerPort) {
 		return fmt.Errorf("%s is a node's port for peers: use its RPC port, which `cairn node` prints when it starts", c.addr)

@@ -74,7 +74,7 @@ func TestClientRereadsCookieAfterRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := c.Call(context.Background(), "uptime", nil)
-	if !errors.Is(err, ErrNoNode) || !strings.Contains(err.Error(), "no node answers at "+s.Addr()+": start one with `cairn node`") {
+	if !errors.Is(err, ErrNoNode) || !strings.Contains(err.Error(), "no node answers at "+s.Addr()+": start one with `cairn node start`") {
 		t.Errorf("nobody there: %v", err)
 	}
 	again := serve(t, w, func(cfg *Config) { cfg.Listen, cfg.Cookie = s.Addr(), s.cfg.Cookie })

@@ -150,6 +150,12 @@ var worksWithoutNode = []string{"wallet address", "wallet request", "wallet rest
 
 const backupNote = "`cairn help backup` says how to back up and restore a wallet"
 
+const foregroundNote = "`cairn node start` runs a node in the background; " +
+	"with flags instead of a command, as in `cairn node --mine`, it runs in the foreground"
+
+// ambiguous has the notes for lines that can mean two commands, and so get no suggestion. A key omits the line's flags.
+var ambiguous = map[string]string{"node run": foregroundNote}
+
 // The first note that applies is shown, unless the line has a good reading.
 var notes = []note{
 	{"wallet wallets", "export dump backup save seed mnemonic words key keys", backupNote},
@@ -164,6 +170,7 @@ var notes = []note{
 	{"tx bump cancel proof", "", "`cairn wallet history` lists your payments with their ids"},
 	{"faucet fund airdrop mint", "", "coins come from mining: `cairn mine generate 10` mines ten blocks"},
 	{"open page web ui gui dashboard explorer browser", "", "`cairn node list` shows the address of each node's page"},
+	{"foreground fg", "node start run up", foregroundNote},
 	{"status", "all a", "`cairn node list` shows all your nodes"},
 	{"fee gas gas-price", "", "the fee is estimated; to choose it, give grains per 1000 bytes, as in --fee-rate 2000"},
 	{"tutorial guide docs manual double-spend", "", "`cairn help tutorial` prints the tutorial, and `cairn help all` lists the other topics"},

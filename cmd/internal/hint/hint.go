@@ -62,6 +62,9 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 		return ""
 	}
 	words := splitWords(args)
+	if note := noteOnAmbiguous(withoutValues(words, typed)); note != "" {
+		return "; " + env.WithSameNode(note)
+	}
 	_, hasBadValue := errors.AsType[*pflag.InvalidValueError](invalid)
 	matches := preferTyped(s.matchCommands(words), typed, invalid == nil || hasBadValue)
 	best := s.bestReadings(matches)

@@ -37,6 +37,17 @@ func noteOn(words []word) string {
 	return ""
 }
 
+// noteOnAmbiguous returns the note for a line that can mean two commands, or "".
+func noteOnAmbiguous(words []word) string {
+	var names []string
+	for _, w := range words {
+		if !w.isFlag {
+			names = append(names, w.name)
+		}
+	}
+	return ambiguous[strings.Join(names, " ")]
+}
+
 // withoutValues omits the words that are values of a command's own flags, and so say nothing about what the user wants.
 func withoutValues(words []word, cmd *cobra.Command) (kept []word) {
 	isValue := false
