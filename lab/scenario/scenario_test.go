@@ -302,7 +302,7 @@ func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 fee 1 as B with the coin of A":                              "",
 		"at 0s turn ann equivocating\nat 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A":       "",
 		"at 5s turn ann honest":                                   "already honest",
-		"confirmed 3 deep\nat 5s turn ann double-spending":        "write `double-spending 3 deep`",
+		"confirmed 3 deep\nat 5s turn ann double-spending":        "write `double-spending 2 deep`",
 		"confirmed 3 deep\nat 5s turn ann double-spending 3 deep": "",
 		"at 70s kill ann":                                         "the run ends",
 		"at 5s resume ann":                                        "already running",

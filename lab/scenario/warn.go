@@ -160,9 +160,9 @@ func (c *checker) checkBehaviourChange(e Event) {
 	if e.Behaviour == Honest && cmp.Or(c.turned[n], Honest) == Honest {
 		c.warn(e, "%s is already honest at %v", c.s.Nodes[n].Name, e.At)
 	}
-	if e.Behaviour == DoubleSpending && e.Deep == 0 && c.s.Confirmed != ShopWaits {
-		c.warn(e, "%s attacks a seller who waits for depth %d, whatever `confirmed` says: write `double-spending %d deep`",
-			c.s.Nodes[n].Name, ShopWaits, c.s.Confirmed)
+	if e.Behaviour == DoubleSpending && e.Deep == nil && c.s.Confirmed != DefaultConfirmed {
+		c.warn(e, "%s waits until the public branch exceeds depth %d, whatever `confirmed` says: "+
+			"to attack at depth %d, write `double-spending %d deep`", c.s.Nodes[n].Name, DefaultConfirmed, c.s.Confirmed, c.s.Confirmed-1)
 	}
 	c.turned[n] = e.Behaviour
 }

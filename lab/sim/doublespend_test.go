@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/history"
+	"cairn/lab/judge"
 )
 
 var (
@@ -146,5 +147,38 @@ func TestDoubleSpenderRelaysLonePaymentAfterItsAttack(t *testing.T) {
 		}
 		a.do(end...)
 		a.await("the payment is confirmed", func() bool { return a.depth("LONE") > 0 })
+	}
+}
+
+// The deciding block is the one after which the public branch is deep enough, and eve's is longer.
+func TestDoubleSpenderPublishesAtDecidingBlock(t *testing.T) {
+	const depth = 3
+	s := parse(t, "nodes shop eve\npower 35 65\nblocks every 1s\ndifficulty fixed\nuntil 90s\nat 0s turn eve double-spending 2 deep\n"+
+		"at 1s eve pays shop 1 as P via shop\nat 1s eve pays eve 1 with the coin of P")
+	deciders := map[int]bool{}
+	for seed := range uint64(12) {
+		r := playSeed(t, s, seed)
+		trace, eve := r.Report.Trace(), r.Record[1]
+		at := slices.IndexFunc(eve, func(e history.Entry) bool { return e.Kind == history.Attack && e.Why == history.Published })
+		if at < 0 {
+			t.Fatalf("seed %d: eve has not published her branch", seed)
+		}
+		var found [2]int
+		for _, b := range slices.SortedFunc(slices.Values(trace.Blocks), func(a, b judge.TracedBlock) int { return int(a.Found - b.Found) }) {
+			if b.Found < trace.Zero+1000 {
+				continue
+			}
+			found[b.Finder]++
+			if found[0] >= depth && found[1] > found[0] {
+				if late := eve[at].Time - b.Found; late < 0 || late > 5 {
+					t.Errorf("seed %d: eve publishes %d ms after the deciding block", seed, late)
+				}
+				deciders[b.Finder] = true
+				break
+			}
+		}
+	}
+	if len(deciders) != 2 {
+		t.Errorf("only the blocks of the nodes %v have decided", deciders)
 	}
 }

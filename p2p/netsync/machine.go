@@ -64,15 +64,16 @@ func (unlimited) Refund(node.Peer, int)      {}
 
 // Machine is the sync protocol of one node. It is not safe for concurrent use.
 type Machine struct {
-	cfg     Config
-	node    *node.Node
-	player  node.Behaviour
-	speaker node.Speaker
-	traitor Traitor // nil if the player is always honest
-	budget  Budget
-	rand    *rand.Rand
-	actions []Action // actions that the current call will return
-	fault   error    // internal error, after which the node must stop
+	cfg      Config
+	node     *node.Node
+	player   node.Behaviour
+	speaker  node.Speaker
+	traitor  Traitor  // nil if the player is always honest
+	listener Listener // nil if the player is always honest
+	budget   Budget
+	rand     *rand.Rand
+	actions  []Action // actions that the current call will return
+	fault    error    // internal error, after which the node must stop
 
 	sessions  map[node.Peer]*session
 	visits    int // number of sessions since the start
@@ -109,6 +110,7 @@ func New(cfg Config) *Machine {
 		m.speaker = s
 	}
 	m.traitor, _ = m.player.(Traitor)
+	m.listener, _ = m.player.(Listener)
 	if m.budget == nil {
 		m.budget = unlimited{}
 	}
