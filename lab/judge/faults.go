@@ -77,7 +77,9 @@ func (j *Judge) effectTestFor(planned *scenario.Event) func(*event) (bool, strin
 	case scenario.Wipe:
 		return j.wipeHadEffect
 	case scenario.Lose:
-		return j.lossHadEffect
+		if !planned.OnlyEndsLoss() {
+			return j.lossHadEffect
+		}
 	case scenario.Skew:
 		return j.skewHadEffect
 	case scenario.Slow:

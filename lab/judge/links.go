@@ -107,6 +107,12 @@ func (t *timeline) applyToLinks(e *event, c *conditions) {
 		}
 		return
 	}
+	if e.OnlyEndsLoss() {
+		if !lifted {
+			e.whyIdle = "no messages were being lost"
+		}
+		return
+	}
 	e.fault = &linkFault{span: c.span, event: e}
 	c.faults = append(c.faults, e.fault)
 	if e.fault.isCut() {

@@ -13,6 +13,7 @@ import (
 // parseEvent parses a line that starts with `at` or `every`.
 func (p *parser) parseEvent(w *words, first string) {
 	var times []time.Duration
+	line := w.left
 	switch first {
 	case "at":
 		times = []time.Duration{w.parseDuration(p.s.Interval)}
@@ -22,14 +23,14 @@ func (p *parser) parseEvent(w *words, first string) {
 		return
 	}
 	e := p.parseUntimedEvent(w)
-	if w.err == nil && len(p.s.Events)+len(times) > maxEvents {
+	if len(p.s.Events)+len(times) > maxEvents {
 		w.fail("more than %d events", maxEvents)
-	}
-	if w.err != nil {
-		return
 	}
 	if len(times) > 1 && e.Payment != nil && e.Payment.Name != "" {
 		w.fail("%s would be the name of %d payments: remove `as %[1]s`", e.Payment.Name, len(times))
+	}
+	if w.err != nil {
+		p.keepPaymentName(line)
 		return
 	}
 	p.s.Events = slices.Grow(p.s.Events, len(times))
@@ -40,6 +41,17 @@ func (p *parser) parseEvent(w *words, first string) {
 	}
 	if e.Payment != nil && e.Payment.Name != "" {
 		p.paid[e.Payment.Name] = e.Payment
+	}
+}
+
+// unknownPayer is the payer of a payment whose line has an error.
+const unknownPayer = -1
+
+// keepPaymentName defines the payment that a line with an error names, so that the lines which refer to it get no
+// errors of their own.
+func (p *parser) keepPaymentName(line []string) {
+	if i := slices.Index(line, "as") + 1; 0 < i && i < len(line) && p.paid[line[i]] == nil {
+		p.paid[line[i]] = &Payment{Name: line[i], From: unknownPayer}
 	}
 }
 
@@ -129,10 +141,13 @@ func (w *words) hasMisspeltPays(names []string) bool {
 func (p *parser) parseTargets(w *words, e *Event) { e.Nodes = w.parseNodes(p.names) }
 
 func (p *parser) parseLoss(w *words, e *Event) {
-	e.Percent = w.parseNumber("a share of the messages", "%", 1, 100)
+	e.Percent = w.parseNumber("a share of the messages", "%", 0, 100)
 	p.requireDirection(w, "lose", "30%% %s > %s")
 	p.parseDirection(w, e, "")
 }
+
+// OnlyEndsLoss reports whether the event is `lose 0%`, which is no fault.
+func (e *Event) OnlyEndsLoss() bool { return e.Action == Lose && e.Percent == 0 }
 
 func (p *parser) parseDelay(w *words, e *Event) {
 	p.requireDirection(w, "slow", "%s > %s by 500ms", "by")
@@ -266,7 +281,7 @@ func (p *parser) parsePayment(w *words, e *Event) {
 	}
 	if w.consume("with the coin of") {
 		pay.CoinOf = w.parsePaymentName(p.paid)
-		if rival := p.paid[pay.CoinOf]; rival != nil && w.err == nil && rival.From != pay.From {
+		if rival := p.paid[pay.CoinOf]; rival != nil && rival.From != unknownPayer && rival.From != pay.From {
 			w.fail("%s is paid by %s, so %s cannot spend its coin", pay.CoinOf, p.names[rival.From], p.names[pay.From])
 		}
 	}

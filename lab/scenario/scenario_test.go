@@ -212,7 +212,7 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 			"at 5s turn ann following 0 w / 1 publish",
 			`unknown move "publish" in the column for 0 honest blocks: write adopt, override, match or wait`,
 		},
-		{"at 5s lose 130%", "from 1% to 100%"},
+		{"at 5s lose 130%", "from 0% to 100%"},
 		{"every 0s from 1s until 2s kill ann", "never end"},
 		{"at 5s kill dora", `unknown node "dora"`},
 		{"blocks every 500ms", "whole seconds"},
@@ -303,6 +303,8 @@ func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 		"at 0s turn ann equivocating\nat 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A":       "",
 		"at 5s turn ann honest":                                   "already honest",
 		"confirmed 3 deep\nat 5s turn ann double-spending":        "write `double-spending 2 deep`",
+		"confirmed 1 deep\nat 5s turn ann double-spending 0 deep": "",
+		"at 5s lose 0%\nat 9s heal":                               "",
 		"confirmed 3 deep\nat 5s turn ann double-spending 3 deep": "",
 		"at 70s kill ann":                                         "the run ends",
 		"at 5s resume ann":                                        "already running",
@@ -359,4 +361,13 @@ func FuzzParse(f *testing.F) {
 			s.Warnings()
 		}
 	})
+}
+
+func TestParseReportsWrongPaymentOnlyInItsOwnLine(t *testing.T) {
+	for _, line := range []string{"at 1s ann pays bob 1 as P", "at soon ann pays ben 1 as P", "at 1s ann pays ben 1 as P via bob"} {
+		_, err := Parse("nodes ann ben\nuntil 9s\n" + line + "\nat 2s ann pays ann 1 with the coin of P\nexpect P is confirmed")
+		if list, _ := errors.AsType[Errors](err); len(list) != 1 || list[0].Line != 3 {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
 }
