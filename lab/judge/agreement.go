@@ -151,6 +151,10 @@ func (j *Judge) checkRecentBlockShared(s span) (Verdict, string) {
 	}
 	calm := span{j.lastRecoveryTime(s.from, s.to), s.to}
 	found, needed := j.countBlocks(calm, nil), j.pace.blocksNeededToAgree(agreeBlocks)
+	miners := publicMiners(j.nodes, calm)
+	if len(miners) < len(j.nodes) {
+		found = j.countBlocks(calm, miners)
+	}
 	if j.conditionsAt(s.to).describeDisturbance() != "" {
 		needed = max(needed, settleBlocks)
 	}
@@ -159,7 +163,7 @@ func (j *Judge) checkRecentBlockShared(s span) (Verdict, string) {
 	case needed >= endless && !(j.unfinished() && s.to >= j.end):
 		return Unknown, why + ": " + j.pace.whyTooSlow()
 	case found < needed:
-		return j.explainTooFewBlocks(found, needed, j.nodes, calm, why)
+		return j.explainTooFewBlocks(found, needed, miners, calm, why)
 	}
 	return Fail, fmt.Sprintf("%d blocks were found, but %s", found, why)
 }

@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"cairn/chain"
 	"cairn/converge"
@@ -36,6 +37,19 @@ func (j *Judge) explainTooFewBlocks(found, needed int64, miners []*node, s span,
 	text := fmt.Sprintf("%s found in %s, %d were needed. By chance, that happens in %s",
 		why, RoundSeconds(s.length()), needed, runsWithOdds(odds))
 	return failIfUnlikely(odds), text
+}
+
+// publicMiners returns the nodes that have not withheld blocks during a period. Only their blocks are sure to lengthen
+// the chains of others.
+func publicMiners(nodes []*node, s span) []*node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool {
+		for _, b := range n.behaviour.within(s) {
+			if m, _ := b.Describe(); m.Withholds {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 // runsWithOdds says in which runs a result with the given odds occurs.
