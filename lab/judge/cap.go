@@ -33,11 +33,11 @@ type Side struct {
 	Refused int      `json:"refused"`
 	Median  int64    `json:"median_answer_ms"`
 	Slowest int64    `json:"slowest_answer_ms"`
-	// payments that were confirmed on this side before the heal; by an honest node, if the side has one
-	Confirmed int `json:"confirmed"`
-	Undone    int `json:"undone"` // confirmed payments that were undone, and that are not confirmed at the end of the run
+	// payments that were in a block on this side before the heal; by an honest node, if the side has one
+	InBlock int `json:"confirmed"`
+	Undone  int `json:"undone"` // those of them that were undone, and that are in no block at the end of the run
 
-	// confirmed payments that a reorganisation on this side disconnected; most of them were confirmed again
+	// payments of InBlock that a reorganisation on this side disconnected; most of them entered a block again
 	EverUndone int `json:"ever_undone"`
 	Lost       int `json:"lost"` // those of EverUndone whose fate is RuledOut
 
@@ -106,7 +106,7 @@ func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, confirmed) {
 			continue
 		}
-		side.Confirmed++
+		side.InBlock++
 		if undone[*r.ID] != 0 {
 			side.EverUndone++
 			if slices.ContainsFunc(witnesses, missing) {

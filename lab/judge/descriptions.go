@@ -17,6 +17,15 @@ var ruleMeanings = map[string]string{
 	ruleLive: "Lost messages delay agreement, but do not prevent it: the chain that all honest nodes share keeps growing.",
 }
 
+// ruleMeaning returns the sentence that explains a rule in this run.
+func (r *Report) ruleMeaning(rule string) string {
+	if rule == ruleValid && r.Simulated {
+		return "The judge recomputed every adopted block from the genesis block on: signatures and coins. " +
+			"Simulated blocks have no proof of work."
+	}
+	return ruleMeanings[rule]
+}
+
 const faultMeaning = "The histories must show that the fault had an effect. Otherwise the expectations would prove nothing."
 
 var claimMeanings = map[scenario.Kind]string{

@@ -90,7 +90,7 @@ func (j *Judge) Report() (*Report, error) {
 		r.Verdict = Open
 	}
 	for _, c := range j.checkRules(supply) {
-		r.addCheck(c, ruleMeanings[c.Text])
+		r.addCheck(c, r.ruleMeaning(c.Text))
 	}
 	if j.plan != nil {
 		for _, c := range j.checkFaultsHadEffect() {

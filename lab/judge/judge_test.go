@@ -24,7 +24,7 @@ func TestRunWithoutFaultsPasses(t *testing.T) {
 		t.Errorf("%s: %+v", r.Verdict, r.Checks)
 	}
 	w.want(checks["expect LETTER is confirmed"], Pass, "at ")
-	w.want(checks["rule: "+ruleWhole], Pass, "36 blocks of 3 nodes")
+	w.want(checks["rule: "+ruleWhole], Pass, "3 nodes recorded 36 blocks")
 }
 
 const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during the cut: each side grows\n" +
@@ -101,7 +101,7 @@ func TestPaymentsReversedByReorgAreCounted(t *testing.T) {
 	w.heal()
 	w.mine(42_000, w.tip("ann"), w.names, again)
 	r, _ := w.judge(60_000)
-	if side := r.CAP.Cuts[0].Sides[1]; side.Confirmed != 2 || side.EverUndone != 2 || side.Undone != 1 {
+	if side := r.CAP.Cuts[0].Sides[1]; side.InBlock != 2 || side.EverUndone != 2 || side.Undone != 1 {
 		t.Errorf("%+v", side)
 	}
 	if cat := r.Scores[2]; cat.EverUndone != 2 || cat.Undone != 1 {

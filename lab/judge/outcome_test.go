@@ -3,6 +3,7 @@ package judge_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,7 +27,7 @@ func TestOutcomesWithoutDelayAreTimesOfLaterBlocks(t *testing.T) {
 		later = append(later, slices.Repeat([]int64{judge.Never}, 4)...)
 		want := judge.Outcome{
 			Payer: "node1", Payee: "node2", ID: o.ID, Fate: judge.Confirmed,
-			Sent: 1000 + 700*int64(i), InBlock: later[0], DeepOnPayee: later[3], DeepOnAll: later[3],
+			Sent: 1000 + 700*int64(i), InBlock: later[0], DeepOnFirst: later[3], DeepOnPayee: later[3], DeepOnAll: later[3],
 		}
 		if later[3] == judge.Never {
 			want.Fate = judge.Undecided
@@ -36,8 +37,7 @@ func TestOutcomesWithoutDelayAreTimesOfLaterBlocks(t *testing.T) {
 			t.Errorf("got %+v, want %+v", o, want)
 		}
 	}
-	var tally judge.Tally
-	tally.Add(r.Outcomes()...)
+	tally := r.Tally()
 	if pending == 0 || tally.Pending != pending || tally.Undecided != pending || tally.Deep != r.Payments.Planned-pending {
 		t.Errorf("%+v of %v, want %d pending", tally, r.Payments, pending)
 	}
@@ -47,7 +47,7 @@ func TestOutcomeOfRefusedPaymentHasNoIDAndNoTimes(t *testing.T) {
 	got := play(t, "nodes ann ben\nuntil 9s\nat 1s ann pays ben 1 as A\nat 2s ann pays ben 2 as B with the coin of A\n", 1).Outcomes()[1]
 	want := judge.Outcome{
 		Name: "B", Payer: "ann", Payee: "ben", Fate: judge.Refused,
-		Sent: judge.Never, InBlock: judge.Never, DeepOnPayee: judge.Never, DeepOnAll: judge.Never,
+		Sent: judge.Never, InBlock: judge.Never, DeepOnFirst: judge.Never, DeepOnPayee: judge.Never, DeepOnAll: judge.Never,
 	}
 	if got != want {
 		t.Errorf("got %+v", got)
@@ -146,6 +146,7 @@ func conditionsOf(r *judge.Report, o judge.Outcome, name string) (list []conditi
 		each = append(each, []int{i})
 	}
 	first(o.InBlock, 1, each...)
+	first(o.DeepOnFirst, r.Depth(), each...)
 	first(o.DeepOnPayee, r.Depth(), each[slices.Index(trace.Plan.Names(), o.Payee)])
 	first(o.DeepOnAll, r.Depth(), slices.Concat(each...))
 	add(o.Fate == judge.Confirmed, scenario.Expectation{Kind: scenario.IsConfirmed, Payments: []string{name}, Span: scenario.AtEnd})
@@ -176,6 +177,51 @@ func TestExpectationOfMajoritysPaymentDoesNotFailByBadLuck(t *testing.T) {
 	r := play(t, text, 1)
 	if got := r.Checks[len(r.Checks)-1]; r.Outcomes()[0].Fate != judge.Confirmed || got.Verdict != judge.Unknown {
 		t.Errorf("%+v, with %+v", got, r.Outcomes())
+	}
+}
+
+const secretAttack = "nodes ben eve\nblocks every 1s\ndifficulty fixed\nat 0s turn eve double-spending 30 deep\n" +
+	"at 1s eve pays ben 1 as GOODS via ben\nat 1s eve pays eve 1 as BACK with the coin of GOODS\n"
+
+func TestExpectationsDoNotFailWhileMajorityKeepsItsBranchSecret(t *testing.T) {
+	const claims = "expect GOODS is confirmed\nexpect BACK is confirmed\nexpect GOODS is ruled out\nexpect within 30s of the heal: all agree\n"
+	for _, power := range []string{"1 99", "10 90", "20 80"} {
+		r := play(t, secretAttack+"until 60s\nat 20s heal\npower "+power+"\n"+claims, 1)
+		if r.Verdict != judge.Unknown {
+			t.Errorf("power %s: %+v", power, r.Checks)
+		}
+	}
+}
+
+func TestOutcomesSayWhetherAttackIsStillSecret(t *testing.T) {
+	for more, want := range map[string]bool{
+		"until 10s":                        true,
+		"until 150s":                       false,
+		"until 10s\nat 5s turn eve honest": false,
+		"until 10s\nat 5s kill eve":        false,
+	} {
+		for _, o := range play(t, secretAttack+"power 30 70\n"+more, 1).Outcomes() {
+			if o.Attack != (judge.Attack{PublishesAt: 31, Secret: want}) {
+				t.Errorf("%s: %s has %+v", more, o.Name, o.Attack)
+			}
+		}
+	}
+}
+
+func TestLossOfNothingIsNoFaultAndEndsEarlierLoss(t *testing.T) {
+	for events, idle := range map[string]int{"at 1s lose 0%": 1, "at 1s lose 50%\nat 10s lose 0%": 0} {
+		r := play(t, "nodes 3\nuntil 60s\n"+events, 1)
+		if r.Verdict != judge.Pass || len(r.Idle) != idle || r.FaultyAt(r.Trace().Zero+11_000) {
+			t.Errorf("%s: %+v, with the idle events %v", events, r.Checks, r.Idle)
+		}
+	}
+}
+
+func TestChecksOfSimulatedRunCountItsBlocksAndClaimNoProofOfWork(t *testing.T) {
+	r := play(t, "nodes 2\nuntil 20s\nat 1s node1 pays node2 1", 1)
+	whole, valid := r.Checks[0], r.Checks[1]
+	if !strings.Contains(whole.Detail, fmt.Sprintf(" %d blocks", r.Blocks())) || !strings.Contains(valid.Meaning, "no proof of work") {
+		t.Errorf("%d blocks, but %+v and %+v", r.Blocks(), whole, valid)
 	}
 }
 

@@ -51,7 +51,9 @@ func (j *Judge) meanBlockIntervalAfter(b *block) int64 {
 }
 
 // Blocks returns the number of blocks that were found since the start of the scenario, on all branches.
-func (r *Report) Blocks() int64 { return r.judge.countBlocks(span{r.judge.zero, math.MaxInt64}, nil) }
+func (r *Report) Blocks() int64 { return r.judge.countBlocksSinceStart() }
+
+func (j *Judge) countBlocksSinceStart() int64 { return j.countBlocks(span{j.zero, math.MaxInt64}, nil) }
 
 // ExpectedBlocks returns the mean of Blocks if each node mines at its planned hash rate, on the tips that it had. Real
 // nodes fall short of it on a busy machine. It returns 0 if the histories are not those of a whole scenario.

@@ -15,24 +15,24 @@ import (
 type Payments struct {
 	Planned int `json:"planned"`
 	// payments that could not be funded, that their node did not accept, or that repeated an earlier one
-	Refused   int `json:"refused"`
-	Confirmed int `json:"confirmed"` // payments on the best chain of the honest nodes at the end
+	Refused int `json:"refused"`
+	InBlock int `json:"confirmed"` // payments on the best chain of the honest nodes at the end
 	// payments that their node accepted, but that are not on this chain: they are still waiting, or were ruled out or
 	// lost
-	Unconfirmed int `json:"unconfirmed"`
+	InNoBlock int `json:"unconfirmed"`
 }
 
 // Plus returns the sum of the counts of two runs.
 func (p Payments) Plus(other Payments) Payments {
-	return Payments{p.Planned + other.Planned, p.Refused + other.Refused, p.Confirmed + other.Confirmed, p.Unconfirmed + other.Unconfirmed}
+	return Payments{p.Planned + other.Planned, p.Refused + other.Refused, p.InBlock + other.InBlock, p.InNoBlock + other.InNoBlock}
 }
 
 func (p Payments) String() string {
-	text := fmt.Sprintf("%d planned, %d refused, %d in blocks", p.Planned, p.Refused, p.Confirmed)
-	if p.Unconfirmed > 0 {
-		text += fmt.Sprintf(", %d accepted but in no block at the end", p.Unconfirmed)
+	text := fmt.Sprintf("%d planned, %d refused, %d in blocks", p.Planned, p.Refused, p.InBlock)
+	if p.InNoBlock > 0 {
+		text += fmt.Sprintf(", %d accepted but in no block at the end", p.InNoBlock)
 	}
-	if rest := p.Planned - p.Refused - p.Confirmed - p.Unconfirmed; rest > 0 {
+	if rest := p.Planned - p.Refused - p.InBlock - p.InNoBlock; rest > 0 {
 		text += fmt.Sprintf(", %d not made", rest)
 	}
 	return text
@@ -77,9 +77,9 @@ func (j *Judge) countPayments() (p Payments) {
 		case refusal != "":
 			p.Refused++
 		case j.tree.paymentDepth(best, *r.ID) > 0:
-			p.Confirmed++
+			p.InBlock++
 		default:
-			p.Unconfirmed++
+			p.InNoBlock++
 		}
 		made++
 		if r.Hand {

@@ -142,10 +142,13 @@ func TestOutcomesAgreeWithNaiveTwinOnRandomHistories(t *testing.T) {
 
 // outcome returns o with the times, the undone depth and the fate that the snapshots show.
 func (rr *randomRun) outcome(o Outcome) Outcome {
-	o.InBlock, o.DeepOnAll, o.UndoneDepth, o.Fate = Never, Never, 0, Undecided
+	o.InBlock, o.DeepOnFirst, o.DeepOnAll, o.UndoneDepth, o.Fate = Never, Never, Never, 0, Undecided
 	for t := range randomEnd + 1 {
 		if rr.everDeep(o.Name, 1, t, t+1) {
 			o.InBlock = min(o.InBlock, int64(t))
+		}
+		if rr.everDeep(o.Name, 3, t, t+1) {
+			o.DeepOnFirst = min(o.DeepOnFirst, int64(t))
 		}
 		if rr.confirmed(o.Name, t) {
 			o.DeepOnAll = min(o.DeepOnAll, int64(t))

@@ -54,6 +54,8 @@ type run struct {
 	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
 	Took [][3]int64 `json:"took,omitempty"`
 
+	TimeToConfirm string `json:"time_to_confirm,omitempty"` // see judge.Tally.TimeToConfirm
+
 	Validators []string         `json:"validators,omitempty"`
 	Finality   []finalityChange `json:"finality,omitempty"`
 }
@@ -76,7 +78,7 @@ type event struct {
 }
 
 // draw returns the recording of a run as JSON. If it would exceed maxBytes, draw omits the beginning of the run.
-func draw(t *judge.Trace, about summary) ([]byte, error) {
+func draw(t *judge.Trace, about summary, timeToConfirm string) ([]byte, error) {
 	all := len(t.Nodes)
 	brief := about.Summarise()
 	t = selectNodes(t, brief.Scores)
@@ -85,6 +87,7 @@ func draw(t *judge.Trace, about summary) ([]byte, error) {
 	for from := int64(0); ; {
 		r := record(t, about, short, from)
 		r.Run.Left, r.Run.Best, r.Run.Others = all-len(t.Nodes), brief.Blocks, brief.Others
+		r.Run.TimeToConfirm = timeToConfirm
 		text, err := json.Marshal(r)
 		if err != nil || len(text) <= maxBytes {
 			return text, err

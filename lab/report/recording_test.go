@@ -24,7 +24,7 @@ func TestUntrustedNamesAndMemosAreEscaped(t *testing.T) {
 		Blocks:   []judge.TracedBlock{{}, {Height: 1, Found: 1000, Finder: 0}, {Height: 2, Found: 2000, Finder: 1}},
 		Payments: []judge.Payment{{Tx: tx, ID: tx.ID(), Name: "X", Via: -1, From: -1}},
 	}
-	text, err := draw(trace, summary{Report: new(judge.Report)})
+	text, err := draw(trace, summary{Report: new(judge.Report)}, "")
 	if err != nil || bytes.ContainsRune(text, '<') || !bytes.Contains(text, []byte(`\u003c/script`)) {
 		t.Errorf("a memo can end the recording: %v", err)
 	}
@@ -46,7 +46,7 @@ func TestReportOfLongRunOmitsOldestRecords(t *testing.T) {
 		}
 		trace.Blocks, trace.End = append(trace.Blocks, b), b.Found
 	}
-	text, err := draw(trace, summary{Report: new(judge.Report)})
+	text, err := draw(trace, summary{Report: new(judge.Report)}, "")
 	if err != nil || len(text) > maxBytes || len(text) < maxBytes/4 {
 		t.Fatalf("%d bytes, %v", len(text), err)
 	}

@@ -27,6 +27,8 @@ type recording struct {
 		Took [][2]int64 `json:"took"`
 	} `json:"txs"`
 	Run struct {
+		TimeToConfirm string `json:"time_to_confirm"`
+
 		Title   string        `json:"title"`
 		Command string        `json:"command"`
 		Save    string        `json:"save_as"`
@@ -97,15 +99,18 @@ func TestReportDescribesRun(t *testing.T) {
 }
 
 func TestReportHasTableOfPayments(t *testing.T) {
-	base, _ := play(t, "nodes ann ben\nuntil 40s\nat 1s ann pays ben 1 as A\nat 2s ann pays ben 2 as B with the coin of A\n"+
+	base, r := play(t, "nodes ann ben\nuntil 40s\nat 1s ann pays ben 1 as A\nat 2s ann pays ben 2 as B with the coin of A\n"+
 		"at 35s cut ann\nat 39999ms ben pays ann 1\n")
-	want := `^name,payment,payer,payee,sent_s,in_block_s,deep_on_payee_s,deep_on_all_s,undone_depth,fate
-A,[0-9a-f]{64},ann,ben,1\.000(,\d+\.\d{3}){3},0,confirmed
-B,,ann,ben,,,,,0,refused
-,[0-9a-f]{64},ben,ann,39\.999,,,,0,undecided
+	want := `^name,payment,payer,payee,sent_s,in_block_s,deep_on_payee_s,deep_on_all_s,undone_depth,fate,deep_on_first_s
+A,[0-9a-f]{64},ann,ben,1\.000(,\d+\.\d{3}){3},0,confirmed,\d+\.\d{3}
+B,,ann,ben,,,,,0,refused,
+,[0-9a-f]{64},ben,ann,39\.999,,,,0,undecided,
 $`
 	if table := testfile.Text(t, base+report.Payments); !regexp.MustCompile(want).MatchString(table) {
 		t.Errorf("the table is:\n%s", table)
+	}
+	if got := r.Run.TimeToConfirm; !strings.HasSuffix(got, "until 6 deep on all nodes; not counted: 1 undecided, 1 refused") {
+		t.Errorf("the time to confirm is %q", got)
 	}
 }
 

@@ -20,7 +20,7 @@ func TestPaymentLoadReachesTheChain(t *testing.T) {
 		every, want = "200ms", 1491
 	}
 	r := playReport(t, fmt.Sprintf("nodes ann ben\nuntil 6m\nevery %s from 1s until 299s ann pays ben 1", every))
-	if r.Payments != (judge.Payments{Planned: want, Confirmed: want}) || len(r.Idle) > 0 {
+	if r.Payments != (judge.Payments{Planned: want, InBlock: want}) || len(r.Idle) > 0 {
 		t.Errorf("payments: %v; idle events: %v", r.Payments, r.Idle)
 	}
 }
@@ -29,7 +29,7 @@ func TestPaymentLoadReachesTheChain(t *testing.T) {
 func TestPaymentLoadContinuesAfterRefusals(t *testing.T) {
 	r := playReport(t, "nodes ann ben\npower 1 0\nuntil 2m\nevery 100ms from 100ms until 60s ann pays ben 0.001 via ben\n"+
 		"at 10050ms stop ben\nat 30050ms start ben")
-	if p := r.Payments; p.Planned != 600 || p.Refused < 200 || p.Refused > 220 || p.Confirmed != p.Planned-p.Refused {
+	if p := r.Payments; p.Planned != 600 || p.Refused < 200 || p.Refused > 220 || p.InBlock != p.Planned-p.Refused {
 		t.Errorf("payments: %v", p)
 	}
 }
@@ -47,7 +47,7 @@ at 1s ann pays ben 5 as LOST
 at 1s ann pays cat 5 with the coin of LOST via cat
 at 20s heal
 every 1s from 41s until 190s ann pays ben 1`)
-		if p := r.Payments; p.Planned != 152 || p.Refused != 0 || p.Confirmed != 151 {
+		if p := r.Payments; p.Planned != 152 || p.Refused != 0 || p.InBlock != 151 {
 			t.Errorf("%q: payments: %v", purses, p)
 		}
 	}
@@ -72,7 +72,7 @@ at 810s heal`)
 		if second.Served != 30 || second.Refused > 0 {
 			t.Errorf("power %s, second cut: %+v", power, second)
 		}
-		if r.Payments != (judge.Payments{Planned: 1, Confirmed: 1}) {
+		if r.Payments != (judge.Payments{Planned: 1, InBlock: 1}) {
 			t.Errorf("power %s, payments: %v", power, r.Payments)
 		}
 	}
@@ -243,7 +243,7 @@ at 95s ann pays ben 1`)
 func TestRepeatedTransactionCountsAsOnePayment(t *testing.T) {
 	r := playReport(t,
 		"nodes ann ben\nuntil 60s\nat 1s ann pays ben 1 as A\nevery 1ms from 1s until 1003ms ann pays ben 2 fee 0.01 with the coin of A")
-	if want := (judge.Payments{Planned: 5, Refused: 3, Confirmed: 1, Unconfirmed: 1}); r.Payments != want || len(r.Idle) != 1 {
+	if want := (judge.Payments{Planned: 5, Refused: 3, InBlock: 1, InNoBlock: 1}); r.Payments != want || len(r.Idle) != 1 {
 		t.Errorf("payments: %v, want %v; idle events: %v", r.Payments, want, r.Idle)
 	}
 }

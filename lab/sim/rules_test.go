@@ -47,7 +47,7 @@ func sizes(r *Result) (list []int) {
 
 func TestBlockSizeLimitsBlocks(t *testing.T) {
 	r := playSeed(t, parse(t, "nodes ann ben\nblock-size 11kB\nuntil 30s\nevery 1ms from 1s until 1200ms ann pays ben 1\n"), 1)
-	if largest := slices.Max(sizes(r)); largest > 11_000 || largest < 10_000 || r.Report.Payments.Confirmed != 201 {
+	if largest := slices.Max(sizes(r)); largest > 11_000 || largest < 10_000 || r.Report.Payments.InBlock != 201 {
 		t.Errorf("the largest block has %d bytes; payments: %+v", largest, r.Report.Payments)
 	}
 }

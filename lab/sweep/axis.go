@@ -78,6 +78,23 @@ func (a *Axis) wordsAroundValue() (before, after []string) {
 
 func isPlaceholder(word string) bool { return word == "_" || word == "_:" }
 
+// replacePlaceholder returns the name of an axis with a text in place of its _, if it has one.
+func replacePlaceholder(name, text string) string {
+	words := strings.Fields(name)
+	if at := slices.IndexFunc(words, isPlaceholder); at >= 0 {
+		words[at] = text + words[at][1:]
+	}
+	return strings.Join(words, " ")
+}
+
+// withValue returns the statement that the name of an axis and one of its values stand for.
+func withValue(name, value string) string {
+	if slices.ContainsFunc(strings.Fields(name), isPlaceholder) {
+		return replacePlaceholder(name, value)
+	}
+	return name + " " + value
+}
+
 // colon returns the colon that follows the value, as in `expect by _: all agree`, or "" if there is none.
 func (a *Axis) colon() string {
 	if slices.Contains(strings.Fields(a.Name), "_:") {

@@ -66,7 +66,7 @@ var required = [][]string{
 
 // optional lists the other results that describe a whole run.
 var optional = []string{
-	"delay_ms", "median_delay_ms", "p90_delay_ms", "slowest_delay_ms", "payments_planned", "payments_refused", "payments_confirmed",
+	"delay_ms", "median_delay_ms", "p90_delay_ms", "slowest_delay_ms", "payments_planned", "payments_confirmed",
 	"blocks_withheld", "trials", "undone.Nakamoto", "revenue.theory", "gain.theory",
 }
 

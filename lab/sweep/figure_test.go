@@ -17,3 +17,17 @@ func TestFigureShowsZeroOnLogarithmicAxis(t *testing.T) {
 		t.Errorf("0 is at %v of the axis, and the lowest other mean at %v", zero, lowest)
 	}
 }
+
+func TestFigureShowsSettingsAsStatements(t *testing.T) {
+	const text = "nodes 3\nuntil 4s\nat 2s heal\n"
+	for want, sets := range map[string][]string{
+		">confirmed N deep<": {"confirmed _ deep=1,2"},
+		">at 3s heal<":       {"links=0s", "at _ heal=2s,3s"},
+		">30 20 60<":         {"power=20 20 60,30 20 60"},
+	} {
+		table, points := swept(t, text, 1, sets...)
+		if svg := table.Figure("blocks", points).SVG(); !strings.Contains(svg, want) {
+			t.Errorf("the figure lacks %s:\n%s", want, svg)
+		}
+	}
+}

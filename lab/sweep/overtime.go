@@ -144,12 +144,13 @@ func (t *Table) pivotByPeriod(name string, points []PointSummary) (*Table, []Poi
 	if periods == nil {
 		return t, points
 	}
-	view := &Table{Names: slices.Concat([]string{"time"}, t.Names), columns: map[string]int{name: 0}}
+	view := &Table{Names: slices.Concat([]string{"time"}, t.Names), columns: map[string]int{name: 0}, unit: "periods"}
 	var list []PointSummary
 	for _, p := range points {
 		for _, during := range periods {
 			middle := strconv.FormatFloat(float64(during.from+during.to)/2, 'f', -1, 64) + "s"
-			at := PointSummary{Values: slices.Concat([]string{middle}, p.Values), Numbers: map[string]Summary{}}
+			at := PointSummary{Values: slices.Concat([]string{middle}, p.Values), Numbers: map[string]Summary{}, runs: p.runs}
+			at.Gaps = map[string]map[string]int{name: p.Gaps[during.column]}
 			for _, suffix := range []string{"", ".theory"} {
 				if n, has := p.Numbers[during.column+suffix]; has {
 					at.Numbers[name+suffix], view.columns[name+suffix] = n, 0
@@ -171,12 +172,9 @@ func isInterval(name string) bool {
 // pooled summarises the block intervals that several runs measured in one period, including the runs without a block,
 // whose interval counts as infinite. The mean is the total time divided by the total number of blocks, because the
 // arithmetic mean is too high.
-func pooled(intervals []float64, rows []*Row) Summary {
+func pooled(intervals []float64, runs int) Summary {
 	var rates []float64
-	for _, r := range rows {
-		if !r.Finished() {
-			continue
-		}
+	for range runs {
 		if len(rates) == len(intervals) {
 			intervals = append(intervals, math.Inf(1))
 		}

@@ -70,10 +70,15 @@ func (s *scale) addTick(at float64) {
 	s.ticks = append(s.ticks, tick{at, strconv.FormatFloat(at, 'g', 6, 64)})
 }
 
+func isQuantity(word string) bool { return strings.ContainsAny(word[:1], "+-.0123456789") }
+
 // quantities extracts the number and unit from each setting, such as 60 and "s" from "60s". It returns nil if the
-// settings do not fit on a numeric axis, because they differ in more than one word, or this word is not a number.
+// settings do not fit on a numeric axis, because they have several numbers, or differ in other words.
 func quantities(values []string) (numbers []float64, unit string) {
 	first := strings.Fields(values[0])
+	if i := slices.IndexFunc(first, isQuantity); i >= 0 && slices.ContainsFunc(first[i+1:], isQuantity) {
+		return nil, ""
+	}
 	differs := -1
 	for _, v := range values[1:] {
 		words := strings.Fields(v)

@@ -17,6 +17,7 @@ type Table struct {
 	columns map[string]int // maps the name of a result to its index in Row.cells
 	titles  [][]string     // rows that the user has added above the header
 	added   []string       // titles of the columns that the user has added
+	unit    string         // what a note counts instead of runs; see pivotByPeriod
 	inexact error          // names the first seed that a spreadsheet program has rounded; nil if all seeds are exact
 }
 

@@ -34,8 +34,7 @@ func totals(s *scenario.Scenario, r *sim.Result, t *judge.Trace) []number {
 		{"payments_undone", strconv.Itoa(undone)},
 		{"deepest_undone", strconv.Itoa(deepest)},
 		{"payments_planned", strconv.Itoa(paid.Planned)},
-		{"payments_refused", strconv.Itoa(paid.Refused)},
-		{"payments_confirmed", strconv.Itoa(paid.Confirmed)},
+		{"payments_confirmed", strconv.Itoa(paid.InBlock)},
 	}
 	blocks := travels(t, honest)
 	if stale, applies := staleTheory(s, blocks); applies {

@@ -148,7 +148,7 @@ func TestSimRunLeadsWithVerdictAndTimeToConfirm(t *testing.T) {
 		{"", "1", `2 simulated nodes, \d+ blocks\n`},
 		{early, "1", `time to confirm: [\d.]+s until 6 deep on all nodes\n2 simulated nodes`},
 		{late, "1", `time to confirm: unknown, because no payment was 6 deep on all nodes\n`},
-		{early + late, "1..2", `time to confirm: .*, the mean of 2 payments; 2 more did not get there before the end\n2 runs: 2 pass`},
+		{early + late, "1..2", `time to confirm: .*, the mean of 2 payments; not counted: 2 undecided\n2 runs: 2 pass`},
 	} {
 		got := simRunText(t, "nodes ann ben\nuntil 60s\n"+c.events, "--seeds", c.seeds)
 		if !regexp.MustCompile(`^verdict: pass\n`+c.want).MatchString(got.Out) || strings.Contains(got.Err, "memory") {

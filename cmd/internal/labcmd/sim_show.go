@@ -94,7 +94,7 @@ type sweepResult struct {
 func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
 	names, unknown := v.selectedResultNames(t)
 	if unknown != nil { // not returned, so that the results of a long sweep are still shown
-		cmdutil.Wrap(env.Err, "", unknown.Error())
+		defer cmdutil.Wrap(env.Err, "", unknown.Error()) // last, because the tables would push it off the screen
 	}
 	missing := len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}

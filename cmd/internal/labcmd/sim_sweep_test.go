@@ -94,6 +94,9 @@ func TestSweepWritesReport(t *testing.T) {
 	page := filepath.Join(dir, "r.html")
 	args := []string{"sim", "sweep", "stale", "--set", "delay=100ms,1s", "--set", "blocks=50", "--seeds", "1..2", "--report", page}
 	cmdtest.Run(t, append(args, "--show", "stale_fraction")...).Expect(t, cmdutil.ExitOK, "stale blocks, share of all blocks")
+	if text := testfile.Text(t, page); !strings.Contains(text, " --seeds 1..2 --show stale_fraction<") {
+		t.Errorf("the command lacks --show:\n%s", text)
+	}
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "heights with a fork")
 	if text := testfile.Text(t, page); !strings.Contains(text, "cairn sim sweep stale --set delay=100ms,1s --set blocks=50 --seeds 1..2") ||
 		strings.Count(text, "<svg") != 2 {

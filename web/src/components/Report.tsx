@@ -145,6 +145,7 @@ function Payments({ run }: { run: RunReport }) {
         {planned} planned, {refused} refused, {confirmed} in blocks
         {unconfirmed > 0 && `, ${unconfirmed} accepted but in no block at the end`}.
       </p>
+      {run.time_to_confirm && <p>Time to confirm: {run.time_to_confirm}.</p>}
       {run.idle_events.length > 0 && (
         <Table tabIndex={0} caption="Events that did nothing" columns={['event', 'times', 'first at', 'why']}>
           {run.idle_events.map((e) => (
