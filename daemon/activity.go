@@ -3,8 +3,15 @@ package daemon
 import (
 	"cairn/daemon/internal/eventloop"
 	"cairn/internal/nodename"
+	"cairn/node"
 	"cairn/p2p"
 )
+
+// noteCommit passes the steps of a commit to the parts that follow every block.
+func (d *Daemon) noteCommit(steps []node.Step) {
+	d.account.Committed(steps)
+	d.activity.Committed(steps)
+}
 
 // nodeNames returns the names of nodes by their ids, for the activity log. Like `cairn peers`, it omits a name that
 // several nodes of the census use.

@@ -48,7 +48,7 @@ func TestActivityLogNamesNeighbourInsteadOfOrigin(t *testing.T) {
 	cat.expectActivity(payment + " from=ben")
 	id := ann.generate(1)[0]
 	block := fmt.Sprintf("new block height=1 id=%v txs=1", id)
-	ann.expectActivity(payment+" via=rpc", "found a block height=1 id="+id.Short()+" txs=1")
+	ann.expectActivity(payment+" via=rpc", "found a block height=1 id="+id.String()+" txs=1")
 	ben.expectActivity(payment+" from=ann", block+" from=ann")
 	cat.expectActivity(payment+" from=ben", block+" from=ben")
 }

@@ -141,7 +141,7 @@ func accept(b *testing.B, d *daemon.Daemon, p *chain.Params) time.Duration {
 	}
 	chaintest.Mine(p, block)
 	began := time.Now()
-	if err := w.Submit(b.Context(), block); err != nil {
+	if err := w.Submit(b.Context(), block, ""); err != nil {
 		b.Fatal(err)
 	}
 	return time.Since(began)

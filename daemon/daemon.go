@@ -19,6 +19,7 @@ import (
 	"cairn/daemon/internal/events"
 	"cairn/daemon/internal/metrics"
 	"cairn/daemon/internal/offerkeeper"
+	"cairn/daemon/internal/ownblocks"
 	"cairn/daemon/internal/reorglog"
 	"cairn/daemon/internal/savedpool"
 	"cairn/daemon/internal/timeline"
@@ -49,6 +50,7 @@ type Daemon struct {
 	peerNames peerNameCache
 	reorgs    *reorglog.Log
 	activity  *activitylog.Log
+	account   *ownblocks.Account
 	timeline  *timeline.Timeline
 	metrics   *metrics.Counters
 	checker   *allCores

@@ -26,6 +26,7 @@
 // These let users watch the node:
 //
 //	internal/activitylog   the log's lines about blocks and payments
+//	internal/ownblocks     which of the node's own blocks are on the best chain
 //	internal/timeline      arrivals and changes of tips
 //	internal/reorglog      past reorganisations
 //	internal/events        the events of /events

@@ -132,7 +132,7 @@ func (d *Daemon) recheckGate() { chansync.Signal(d.mining.gateDue) }
 // watchGate renews all work whenever the pause or the payee has changed, and logs the pauses of the built-in miner,
 // until the node stops. last must be from before the first template.
 func (d *Daemon) watchGate(last workTerms) {
-	var logged stall.PauseCode
+	var logged stall.PauseCode // the pause whose beginning the log has, but not its end
 	reminder := rate.Sometimes{Interval: lastPeerEvery}
 	for chansync.Await(d.life, d.mining.gateDue, 0) {
 		a := d.askGate()
@@ -142,10 +142,17 @@ func (d *Daemon) watchGate(last workTerms) {
 			d.renewWork()
 		}
 		switch {
-		case a.pause == nil, !d.miner.Status().On:
+		case a.pause == nil && logged == "":
+		case !d.miner.Status().On:
 			logged = ""
+		case a.pause == nil:
+			logged = ""
+			d.log.Info("mining has resumed")
 		case a.pause.Is(stall.PauseNoClass): // it is no fault, and may begin and end with every connection
-			reminder.Do(func() { d.log.Info("mining is " + a.pause.String()) })
+			reminder.Do(func() {
+				logged = a.pause.Code
+				d.log.Info("mining is " + a.pause.String())
+			})
 		case a.pause.Code != logged:
 			logged = a.pause.Code
 			d.log.Warn("mining is "+a.pause.String(), "err", a.cause)

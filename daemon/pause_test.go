@@ -104,7 +104,8 @@ func TestMinerStatesItsRateDuringAndAfterEveryPause(t *testing.T) {
 				if code == stall.PauseNoClass { // its reminder is limited, and the node has started without its class
 					isLogged = strings.Contains(m.log.String(), "mining is paused")
 				}
-				if !isLogged || strings.Contains(log, "no template") {
+				hasEnded := strings.Count(m.log.String(), "mining has resumed") == strings.Count(m.log.String(), "mining is paused")
+				if !isLogged || !hasEnded || strings.Contains(log, "no template") {
 					t.Errorf("it has logged:\n%s", log)
 				}
 			})

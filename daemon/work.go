@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/ownblocks"
 	"cairn/node"
 	"cairn/rpc"
 )
@@ -18,7 +19,7 @@ type work struct{ nodeBackend }
 // Work returns the interface through which a Stratum server gets templates and submits blocks.
 func (d *Daemon) Work() interface {
 	Template(context.Context) (*chain.Block, error)
-	Submit(context.Context, *chain.Block) error
+	Submit(ctx context.Context, b *chain.Block, worker string) error
 	Moved() <-chan struct{}
 } {
 	return work{nodeBackend{backend{d: d}}}
@@ -26,16 +27,18 @@ func (d *Daemon) Work() interface {
 
 // StratumServer is a server for external miners.
 type StratumServer interface {
-	Status() rpc.StratumStatus // returns the server's status without the value of Expected, which the RPC server adds
-	Renew()                    // makes the server request a template now
+	// Status returns the server's status without Expected. Lost has only the blocks that the node has not accepted.
+	Status() rpc.StratumStatus
+	// Renew makes the server request a template now.
+	Renew()
 }
 
 // SetStratum sets the Stratum server whose status the node reports. Call it before Backend.
 func (d *Daemon) SetStratum(s StratumServer) { d.mining.stratum.Store(&s) }
 
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
-func (w work) Submit(ctx context.Context, b *chain.Block) error {
-	return w.d.submit(ctx, b, submission{})
+func (w work) Submit(ctx context.Context, b *chain.Block, worker string) error {
+	return w.d.submit(ctx, b, submission{origin: ownblocks.Origin{Source: ownblocks.Stratum, Worker: worker}})
 }
 
 // Template returns a block template without a payee or a mark, because the Stratum server sets each miner's address.
@@ -79,8 +82,15 @@ func (nb nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
 }
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.
-func (nb nodeBackend) StratumStatus() *rpc.StratumStatus { return nb.d.mining.stratumStatus() }
+func (nb nodeBackend) StratumStatus() *rpc.StratumStatus {
+	s := nb.d.mining.stratumStatus()
+	if s != nil {
+		s.Lost += nb.d.account.Summary().Stale[ownblocks.Stratum]
+	}
+	return s
+}
 
+// stratumStatus returns the server's own figures, which only rise, or nil if there is no server.
 func (m *miningState) stratumStatus() *rpc.StratumStatus {
 	if server := m.stratumServer(); server != nil {
 		return new(server.Status())

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"cairn/chain"
@@ -38,6 +39,10 @@ func newJob(p *chain.Params, b *chain.Block) (*job, error) {
 	j.hashes, _ = b.Header.Bits.Work().Big().Float64()
 	return j, nil
 }
+
+// chance returns the probability that a batch of n hashes finds a block. For easy targets, that is less than n divided
+// by j.hashes, because a thread uses only the first hit of a batch.
+func (j *job) chance(n uint64) float64 { return -math.Expm1(float64(n) * math.Log1p(-1/j.hashes)) }
 
 // withExtraNonce returns the header and the coinbase of the job with the given extra nonce. Another coinbase has
 // another id, so the header gets another merkle root.

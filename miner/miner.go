@@ -60,10 +60,10 @@ type Miner struct {
 	end   context.CancelFunc
 	all   sync.WaitGroup // used by Close to wait for all goroutines of the miner
 
-	extra  atomic.Uint64 // last extra nonce that a thread has used; never reset, so that no search is repeated
-	hashes atomic.Uint64
-	blocks atomic.Uint64
-	stale  atomic.Uint64
+	extra   atomic.Uint64 // last extra nonce that a thread has used; never reset, so that no search is repeated
+	hashes  atomic.Uint64
+	blocks  atomic.Uint64
+	dropped atomic.Uint64
 
 	mu        sync.Mutex // guards the fields below; held only briefly
 	closed    bool
@@ -72,6 +72,7 @@ type Miner struct {
 	threads   int
 	rate      float64
 	limit     *rateLimiter
+	expected  float64 // see Status.Expected
 }
 
 // New returns a miner that is off. The first call in a process takes some milliseconds, because it measures which
@@ -214,6 +215,12 @@ func (m *Miner) sampleHashRates(s *session, wasPaused bool) {
 	}
 }
 
+func (m *Miner) addExpected(blocks float64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.expected += blocks
+}
+
 // Renew makes the miner fetch a new template. Call it when the tip has changed or fees have grown. The threads
 // continue with the old template until the new one arrives. After Renew, a block found with the old template is
 // passed to Found only if the new template has the same parent. Calls during a fetch are coalesced.
@@ -236,12 +243,14 @@ type Status struct {
 	Rates   []float64 // hash rate of each thread; the measurement restarts when the number of threads or the limit changes
 	Cap     float64   // limit in hashes per second; 0 means no limit
 	Blocks  uint64    // number of blocks that Found accepted
-	Stale   uint64    // number of blocks that were found too late, or that Found rejected
+	Dropped uint64    // number of blocks that were found too late, or that Found rejected
 	Hashes  uint64    // number of hashes since New, including those of Solve
 	Since   time.Time // time of the last Start; zero while the miner is off
 	Waiting string    // why the miner is on but not searching; "" while it is searching
 	Refused string    // why Found rejected the last block since Start; "" once it has accepted another one
 
+	// Expected is what Blocks plus Dropped would be with average luck. Each hash counts at the difficulty of its template.
+	Expected float64
 	// Current is the sum of Rates, in hashes per second over the last ten seconds. It is 0 while the miner is off.
 	Current float64
 	// Steady is the hash rate of the last ten seconds in which nothing has interrupted the miner, such as an error of
@@ -254,7 +263,7 @@ type Status struct {
 func (m *Miner) Status() Status {
 	m.mu.Lock()
 	now := time.Now()
-	st := Status{Threads: m.threads, Cap: m.rate, Rates: make([]float64, len(m.searching))}
+	st := Status{Threads: m.threads, Cap: m.rate, Expected: m.expected, Rates: make([]float64, len(m.searching))}
 	for i, meter := range m.searching {
 		st.Rates[i] = meter.rate(now)
 		st.Current += st.Rates[i]
@@ -264,7 +273,7 @@ func (m *Miner) Status() Status {
 		st.Steady = s.steady.rate()
 	}
 	m.mu.Unlock()
-	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()
+	st.Blocks, st.Dropped, st.Hashes = m.blocks.Load(), m.dropped.Load(), m.hashes.Load()
 	if s != nil {
 		st.On, st.Since = true, s.since
 		st.Waiting = s.shown.Load().why

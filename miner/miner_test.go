@@ -61,6 +61,32 @@ func TestMinerExtendsChainWithValidProofOfWork(t *testing.T) {
 	}
 }
 
+// Each hash counts at the difficulty of its own template, and a batch for one block at most.
+func TestExpectedFollowsDifficultyOfEachBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const rare chain.Bits = 0x1700ffff // 2⁸⁰ hashes
+		w := newFakeNode(rare)
+		m := w.miner(t, 2, 10_000)
+		m.Start()
+		time.Sleep(time.Second)
+		m.Stop()
+		synctest.Wait()
+		before := m.Status()
+		if want := float64(before.Hashes) / (1 << 80); want == 0 || math.Abs(before.Expected/want-1) > 0.001 {
+			t.Errorf("%d hashes are expected to find %g blocks, want %g", before.Hashes, before.Expected, want)
+		}
+		w.set(func() { w.bits = easy })
+		m.SetThreads(1)
+		done := w.grow(m, 10)
+		m.Start()
+		<-done
+		synctest.Wait()
+		if st := m.Status(); math.Abs(st.Expected-10) > 0.001 {
+			t.Errorf("after 10 batches that were sure to find a block, the status is %+v", st)
+		}
+	})
+}
+
 // If the tip moves during a hopeless search, the next block is on the new tip.
 func TestRenewSwitchesEveryThreadToNewTip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -111,7 +137,7 @@ func TestBlocksOnOldTipAreDropped(t *testing.T) {
 		if got := w.blocks(); len(got) != 1 || got[0].Header.Prev != parentID("theirs") {
 			t.Fatalf("found %v", got)
 		}
-		if st := m.Status(); st.Stale < 3 || st.Blocks != 1 {
+		if st := m.Status(); st.Dropped < 3 || st.Blocks != 1 {
 			t.Errorf("status %+v", st)
 		}
 	})
@@ -128,7 +154,7 @@ func TestTemplateRenewalTakesPriorityOverFoundBlock(t *testing.T) {
 	w.set(func() { w.tip = parentID("theirs") })
 	s.renew <- struct{}{}
 	s.submitIfCurrent(old)
-	if n, st := len(w.blocks()), s.m.Status(); n != 0 || st.Stale != 1 {
+	if n, st := len(w.blocks()), s.m.Status(); n != 0 || st.Dropped != 1 {
 		t.Errorf("Found received %d blocks, status %+v", n, st)
 	}
 }
@@ -143,7 +169,7 @@ func TestBlockOnOldTemplateIsKeptIfOnlyFeesGrew(t *testing.T) {
 		if got := w.blocks(); len(got) != 1 || got[0].Header.Bits != easy {
 			t.Fatalf("found %v", got)
 		}
-		if st := m.Status(); st.Stale != 0 || st.Blocks != 1 {
+		if st := m.Status(); st.Dropped != 0 || st.Blocks != 1 {
 			t.Errorf("status %+v", st)
 		}
 	})
@@ -179,7 +205,7 @@ func TestMinerContinuesAfterRejectedBlock(t *testing.T) {
 		w.refuse = errors.New("disk is full")
 		m.Start()
 		synctest.Wait()
-		if st := m.Status(); st.Waiting != "disk is full" || st.Stale != 1 || st.Blocks != 0 {
+		if st := m.Status(); st.Waiting != "disk is full" || st.Dropped != 1 || st.Blocks != 0 {
 			t.Fatalf("status %+v", st)
 		}
 		m.SetHashRate(1000)
@@ -192,7 +218,7 @@ func TestMinerContinuesAfterRejectedBlock(t *testing.T) {
 		w.set(func() { w.bits = easy })
 		m.Renew()
 		time.Sleep(retry / 2)
-		if st := m.Status(); st.Stale != 1 || st.Blocks != 1 || st.Refused != "" {
+		if st := m.Status(); st.Dropped != 1 || st.Blocks != 1 || st.Refused != "" {
 			t.Errorf("status %+v", st)
 		}
 	})
@@ -449,7 +475,7 @@ func TestBlockThatPauseDiscardsIsNoFault(t *testing.T) {
 		synctest.Wait()
 		st := m.Status()
 		m.Close()
-		if st.Waiting != "alone" || st.Refused != "" || st.Stale != 1 || log.Len() > 0 {
+		if st.Waiting != "alone" || st.Refused != "" || st.Dropped != 1 || log.Len() > 0 {
 			t.Errorf("status %+v, and the log %q", st, &log)
 		}
 	})

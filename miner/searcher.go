@@ -36,20 +36,21 @@ func newSearcher(m *Miner, width int, also ...*atomic.Uint64) *searcher {
 }
 
 // search computes about n hashes for the job j: at most n, except that it computes at least one for each header. It
-// returns the first block that it finds, or nil.
-func (s *searcher) search(j *job, n uint64) *chain.Block {
+// returns the first block that it finds, or nil, and the exact number of hashes.
+func (s *searcher) search(j *job, n uint64) (found *chain.Block, hashes uint64) {
 	width := uint64(len(s.headers))
 	first, n := s.claimNonces(j, max(n/width, 1))
 	start := time.Now()
 	s.hits = s.tuner.Search(s.family, first, n, s.hits[:0])
-	s.batch.adjust(n*width, time.Since(start))
+	hashes = n * width
+	s.batch.adjust(hashes, time.Since(start))
 	for _, c := range s.counts {
-		c.Add(n * width)
+		c.Add(hashes)
 	}
 	if len(s.hits) == 0 {
-		return nil
+		return nil, hashes
 	}
-	return s.blockFromHit(s.hits[0])
+	return s.blockFromHit(s.hits[0]), hashes
 }
 
 // claimNonces claims up to n nonces that no thread has tried for j yet. They are consecutive and begin with first.

@@ -146,7 +146,7 @@ func TestFoundBlockHasVersionOfWinningHeader(t *testing.T) {
 	d, job, versions := newSearcher(m, m.width), mustJob(t, tmpl), map[uint32]int{}
 	// The chance that one of 16 versions is missing among 640 blocks is below 1e-16.
 	for found := 0; found < 640; {
-		b := d.search(job, 4096)
+		b, _ := d.search(job, 4096)
 		if b == nil {
 			continue
 		}

@@ -142,13 +142,13 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 	default:
 	}
 	if t := s.shown.Load().job; t == nil || t.block.Header.Prev != b.Header.Prev {
-		s.m.stale.Add(1)
+		s.m.dropped.Add(1)
 		return
 	}
 	// Pause the threads while the block is submitted, because they could only find a sibling that competes with it.
 	s.publishJob(nil, "for the block just found to become the tip")
 	if err := s.m.cfg.Found(s.m.life, b); err != nil {
-		s.m.stale.Add(1)
+		s.m.dropped.Add(1)
 		if pause.In(err) == nil {
 			s.refusal.Store(new(err.Error()))
 		}
@@ -176,7 +176,9 @@ func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter
 		if now == nil {
 			return
 		}
-		if b := d.search(now.job, n); b != nil && !s.deliverBlockAndWait(b, now) {
+		b, hashes := d.search(now.job, n)
+		s.m.addExpected(now.job.chance(hashes))
+		if b != nil && !s.deliverBlockAndWait(b, now) {
 			return
 		}
 	}

@@ -70,7 +70,7 @@ func (m *Miner) searchParallel(ctx context.Context, t *job, threads int) *chain.
 		crew.Go(func() {
 			defer addProcessor()()
 			for d := newSearcher(m, m.width); ctx.Err() == nil && found.Load() == nil; {
-				if b := d.search(t, d.batch.size); b != nil {
+				if b, _ := d.search(t, d.batch.size); b != nil {
 					found.CompareAndSwap(nil, b)
 				}
 			}

@@ -49,7 +49,7 @@ func (s *Server) submitBlock(f foundBlock) {
 	}
 	b, err := f.job.assembleBlock(f.extra1, f.share)
 	if err == nil {
-		err = s.cfg.Chain.Submit(s.life, b)
+		err = s.cfg.Chain.Submit(s.life, b, f.name)
 	}
 	if err != nil {
 		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
@@ -59,7 +59,6 @@ func (s *Server) submitBlock(f foundBlock) {
 		return
 	}
 	s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Blocks++ })
-	s.log.Info("a miner found a block", "worker", f.name, "height", b.Coinbase.Height, "id", b.ID().Short())
 }
 
 // buildsOnTip reports whether the parent of w is the tip. Stale work can still have that parent: the tip may have moved

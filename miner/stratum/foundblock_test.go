@@ -12,8 +12,8 @@ import (
 // racingNode lets a test act while the server fetches a template.
 type racingNode struct {
 	*fakeNode
-	beforeTemplate chan func() // the next call of Template runs this function first
-	submitted      atomic.Int32
+	beforeTemplate chan func()  // the next call of Template runs this function first
+	submitted      atomic.Int32 // blocks of the worker "rig"
 }
 
 func (n *racingNode) Template(ctx context.Context) (*chain.Block, error) {
@@ -25,9 +25,11 @@ func (n *racingNode) Template(ctx context.Context) (*chain.Block, error) {
 	return n.fakeNode.Template(ctx)
 }
 
-func (n *racingNode) Submit(ctx context.Context, b *chain.Block) error {
-	n.submitted.Add(1)
-	return n.fakeNode.Submit(ctx, b)
+func (n *racingNode) Submit(ctx context.Context, b *chain.Block, worker string) error {
+	if worker == "rig" {
+		n.submitted.Add(1)
+	}
+	return n.fakeNode.Submit(ctx, b, worker)
 }
 
 // leaveAndReturn notifies the server as if the tip had been undone and restored.

@@ -63,7 +63,7 @@ func (n *fakeNode) Template(context.Context) (*chain.Block, error) {
 	return b, nil
 }
 
-func (n *fakeNode) Submit(_ context.Context, b *chain.Block) error {
+func (n *fakeNode) Submit(_ context.Context, b *chain.Block, _ string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if b.Header.Prev != n.ledger.State.ID {

@@ -29,8 +29,8 @@ type Chain interface {
 	//
 	// The rest of Extra should differ in each template. Otherwise miners create the same reward on several branches.
 	Template(ctx context.Context) (*chain.Block, error)
-	// Submit submits a block that includes its proof of work.
-	Submit(ctx context.Context, b *chain.Block) error
+	// Submit submits a block that includes its proof of work, and logs it. worker is the miner's login name.
+	Submit(ctx context.Context, b *chain.Block, worker string) error
 	// Moved returns a channel that is closed at the next change of the best chain.
 	Moved() <-chan struct{}
 }

@@ -24,7 +24,7 @@ type Worker struct {
 	Low         uint64        // shares rejected because their hash is above the target
 	Invalid     uint64        // shares rejected for another reason
 	Blocks      uint64        // found blocks that the node accepted
-	Lost        uint64        // found blocks that were stale or that the node rejected
+	Lost        uint64        // found blocks that came too late or that the node rejected
 	Last        time.Time     // time of the last accepted share; zero if there was none
 	HashRate    float64       // hashes per second, estimated from recent shares
 	Difficulty  float64       // difficulty of the last accepted share; 1 is the target 0xFFFF·2²⁰⁸

@@ -65,6 +65,7 @@ func TestMineStartPassesOnEachValueOfThreads(t *testing.T) {
 func TestMineStartAndStatusSayThatJoinedMinerPauses(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("setgenerate", nil)
+	f.Answer("getstatus", rpc.Status{})
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 2, Pause: &stall.Pause{Code: stall.PauseNoClass}}})
 	for _, command := range []string{"start", "status"} {
 		r := f.Run(t, "mine", command)

@@ -30,14 +30,33 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	f.ExpectCalls(t, "setgenerate[true] setgenerate[true,3] setgenerate[false]", "setgenerate")
 	f.ExpectCalls(t, fmt.Sprintf("generatetoaddress[1,%q] generatetoaddress[1,%[1]q] generatetoaddress[1,%q]",
 		cmdtest.OtherAddress(), cmdtest.FirstAddress()), "generatetoaddress")
+	f.Answer("getstatus", rpc.Status{})
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{}, NetworkRate: 2.5e6, Next: rpc.NextBlock{Height: 42}, Pooled: 1})
 	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off\n", "no address yet: `cairn wallet create",
 		"2.5 MH/s", "height 42", "1 transaction in the mempool")
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{
-		On: true, Hashrate: 2_100_000, Threads: 2, Rates: []uint64{1_000_000, 1_100_000}, Found: 3, Stale: 1, Expected: 75,
+		On: true, Hashrate: 2_100_000, Threads: 2, Rates: []uint64{1_000_000, 1_100_000}, Found: 3, Expected: 75,
 	}})
 	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK,
-		"on, 2.1 MH/s with 2 threads\n", "3 blocks and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+		"on, 2.1 MH/s with 2 threads\n", "3 blocks, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+}
+
+func TestMineStatusShowsAccountAndEndsWithProblems(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{
+		On: true, Threads: 1, Found: 5, Dropped: 1, Stale: 4, ExpectedBlocks: 4.71, Expected: 19.5,
+		Own: rpc.OwnBlocks{OnChain: 12, Stale: 3, Rewards: rpc.Amount(600 * chain.CRN), Recent: 12, Window: 42},
+	}})
+	f.Answer("getstatus", rpc.Status{Warnings: []string{"careful"}, Stall: &rpc.Stall{Code: stall.Clock, Text: "set the clock"}})
+	s := f.Run(t, "mine", "status")
+	s.Expect(t, cmdutil.ExitOK, "found    5 blocks (4.7 with average luck), one in 19.5 s expected\n"+
+		"         plus 10 from other sources, such as Stratum or `mine generate`\n"+
+		"dropped  1 more block, found too late or rejected\n"+
+		"rewards  600 CRN since the start: 12 blocks on the chain, 3 stale\n"+
+		"share    12 of the last 42 blocks, 29 %\n")
+	if !strings.HasSuffix(s.Out, "warning  careful\nheld up  set the clock\n") {
+		t.Errorf("the problems are not at the end:\n%s", s.Out)
+	}
 }
 
 func TestMineStopSaysThatAutomaticBlocksContinue(t *testing.T) {
@@ -103,6 +122,7 @@ func TestDisplaysShowEveryPause(t *testing.T) {
 		pause := &stall.Pause{Code: code, All: true, Cause: "its cause"}
 		f := cmdtest.NewFakeNode(t)
 		f.Answer("setgenerate", nil)
+		f.Answer("getstatus", rpc.Status{})
 		f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 1, Pause: pause}})
 		f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, pause.String(), pause.Cause)
 		f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK, "For now, mining is paused until")

@@ -129,7 +129,7 @@ func TestStatusShowsStratumMiners(t *testing.T) {
 	}
 	f.Answer("getstatus", rpc.Status{Stratum: miners})
 	s := f.Run(t, "status")
-	s.Expect(t, cmdutil.ExitOK, "127.0.0.1:29423, 3 connections, 5 MH/s, 4 blocks found and 1 stale, "+
+	s.Expect(t, cmdutil.ExitOK, "127.0.0.1:29423, 3 connections, 5 MH/s, 4 blocks found, 1 lost, "+
 		"one in 2.0 s expected; shares: 90 good, 2 stale, 1 above the target",
 		"rig10", "10 kH/s, 0 blocks found; shares: 9 good, 1 duplicate, 2 invalid")
 	s.ExpectAbsent(t, "rig0")

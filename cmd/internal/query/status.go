@@ -40,14 +40,19 @@ func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	AddMiningRows(env, &t, &s.Mining, s.Stratum)
 	addOperatorRows(out, &t, s)
 	addAddressRows(env, &t)
+	AddProblemRows(env, &t, s)
+	t.Print(out, "")
+	cmdutil.WrapNote(out, "", s.FinalityNote)
+}
+
+// AddProblemRows adds the node's warnings to a table, and the reason why it makes no progress.
+func AddProblemRows(env *cmdutil.Env, t *cmdutil.Table, s *rpc.Status) {
 	for _, warning := range OtherWarnings(env, s) {
 		t.Row("warning", warning)
 	}
 	if s.Stall != nil {
 		t.Row("held up", StallNote(env, s.Stall))
 	}
-	t.Print(out, "")
-	cmdutil.WrapNote(out, "", s.FinalityNote)
 }
 
 func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
@@ -111,15 +116,14 @@ func syncWords(s *rpc.Status) string {
 // yet. Smaller numbers are normal, because indexes are written some time after the block.
 const sayDueFrom = 100
 
-// AddMiningRows adds rows about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
-// also adds rows about the external miners.
+// AddMiningRows adds rows about each source of the node's blocks to a table, and then what has become of these blocks.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
 	if (m.IsPaused() && m.Pause.Cause != "") || m.Pause.Is(stall.PausePayeeGone) {
 		t.Row("", env.MessageOfNode(rpc.Clean(m.Pause.Cause), ""))
 	}
-	if m.On || m.Found+m.Stale > 0 {
-		t.Row("found", cmdutil.Plural(int(m.Found), "block", "blocks")+luckWords(m.Stale, expectedTime(m)))
+	if m.On || m.Found+m.Dropped > 0 {
+		addFoundRows(t, m)
 	}
 	if m.Refused != "" {
 		t.Row("refused", rpc.Clean(m.Refused))
@@ -127,14 +131,45 @@ func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, mine
 	if words := DescribeAutomaticBlocks(m.AutoMine, time.Duration(m.BlockTime)); words != "" {
 		t.Row("blocks", words)
 	}
-	if miners == nil {
+	if miners != nil {
+		addStratumRows(t, miners)
+	}
+	addOwnBlockRows(t, &m.Own)
+}
+
+// addFoundRows adds the blocks of the built-in miner. It also counts those of other sources, so that the rows add up to
+// those of addOwnBlockRows.
+func addFoundRows(t *cmdutil.Table, m *rpc.MiningStatus) {
+	found := cmdutil.Plural(int(m.Found), "block", "blocks")
+	if m.ExpectedBlocks > 0 || m.Found == 0 { // blocks without an expectation mean that the node does not report it
+		found += fmt.Sprintf(" (%.1f with average luck)", m.ExpectedBlocks)
+	}
+	t.Row("found", found+expectedWords(expectedTime(m)))
+	if all := m.Own.OnChain + m.Own.Stale; all > m.Found {
+		t.Row("", fmt.Sprintf("plus %d from other sources, such as Stratum or `mine generate`", all-m.Found))
+	}
+	if m.Dropped > 0 {
+		t.Row("dropped", cmdutil.Plural(int(m.Dropped), "more block", "more blocks")+", found too late or rejected")
+	}
+}
+
+func addOwnBlockRows(t *cmdutil.Table, own *rpc.OwnBlocks) {
+	if own.OnChain+own.Stale == 0 {
 		return
 	}
-	t.Row("stratum", fmt.Sprintf("%s, %s, %s%s; shares: %s", miners.Listen, cmdutil.Plural(miners.Connections, "connection", "connections"),
-		cmdutil.FormatHashRate(miners.Hashrate), foundWords(miners.Found, miners.Lost, miners.Expected), shareWords(miners.Shares)))
-	for _, w := range busiest(miners.Workers) {
-		t.Row("", fmt.Sprintf("%s, %s, %s%s; shares: %s", rpc.Clean(w.Name), cmdutil.Plural(w.Connections, "connection", "connections"),
-			cmdutil.FormatHashRate(w.Hashrate), foundWords(w.Found, w.Lost, 0), shareWords(w.Shares)))
+	t.Row("rewards", fmt.Sprintf("%s CRN since the start: %s on the chain, %d stale",
+		own.Rewards.Text(), cmdutil.Plural(int(own.OnChain), "block", "blocks"), own.Stale))
+	if own.Window > 1 {
+		t.Row("share", fmt.Sprintf("%d of the last %d blocks, %.0f %%", own.Recent, own.Window, 100*float64(own.Recent)/float64(own.Window)))
+	}
+}
+
+func addStratumRows(t *cmdutil.Table, s *rpc.StratumStatus) {
+	t.Row("stratum", fmt.Sprintf("%s, %s, %s, %s%s; shares: %s", s.Listen, cmdutil.Plural(s.Connections, "connection", "connections"),
+		cmdutil.FormatHashRate(s.Hashrate), foundWords(s.Found, s.Lost, "lost"), expectedWords(s.Expected), shareWords(s.Shares)))
+	for _, w := range busiest(s.Workers) {
+		t.Row("", fmt.Sprintf("%s, %s, %s, %s; shares: %s", rpc.Clean(w.Name), cmdutil.Plural(w.Connections, "connection", "connections"),
+			cmdutil.FormatHashRate(w.Hashrate), foundWords(w.Found, w.Lost, "dropped"), shareWords(w.Shares)))
 	}
 }
 
@@ -160,21 +195,22 @@ func shareWords(s rpc.Shares) string {
 	return words
 }
 
-// foundWords continues a row with the number of blocks that a miner has found, and with luckWords.
-func foundWords(found, lost uint64, expected float64) string {
-	return fmt.Sprintf(", %s found", cmdutil.Plural(int(found), "block", "blocks")) + luckWords(lost, expected)
-}
-
-// luckWords continues a number of blocks with that of the stale ones, and with the average time in seconds that the
-// miner needs for a block. It leaves out a figure that is 0.
-func luckWords(lost uint64, expected float64) (words string) {
+// foundWords describes the blocks of external miners. The server's lost blocks include stale ones, but a worker's do
+// not, so the caller names their fate.
+func foundWords(found, lost uint64, fate string) string {
+	words := cmdutil.Plural(int(found), "block", "blocks") + " found"
 	if lost > 0 {
-		words += fmt.Sprintf(" and %d stale", lost)
-	}
-	if expected > 0 {
-		words += fmt.Sprintf(", one in %s expected", cmdutil.FormatSeconds(expected))
+		words += fmt.Sprintf(", %d %s", lost, fate)
 	}
 	return words
+}
+
+// expectedWords continues a row with the average time that a miner needs for a block, unless that is 0.
+func expectedWords(seconds float64) string {
+	if seconds == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", one in %s expected", cmdutil.FormatSeconds(seconds))
 }
 
 // DescribeAutomaticBlocks describes the values of --automine and --block-time. It returns "" if both are 0.

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/ownblocks"
 	"cairn/node"
 	"cairn/node/mempool"
 	"cairn/p2p/netsync"
@@ -22,10 +23,17 @@ type Log struct {
 	printer *printer
 	names   Names
 
-	stored    []tally                  // blocks that were stored since the last call of Update, one in each tally
+	commits   commits
 	downloads map[chain.Hash]node.Peer // senders of downloaded blocks that are not stored yet
 	poolSeq   uint64                   // number of the next change of the mempool
 	reorgSeq  uint64                   // number of the next reorganisation
+}
+
+// commits describes the commits since the last call of Update.
+type commits struct {
+	stored   []tally // blocks that were stored for the first time, one in each tally
+	restored tally   // blocks that were stored before, and have joined the best chain
+	hasUndo  bool    // whether a block has left the best chain
 }
 
 // New returns a log that writes to the given logger.
@@ -33,36 +41,49 @@ func New(log *slog.Logger, names Names) *Log {
 	return &Log{printer: newPrinter(log), names: names, downloads: map[chain.Hash]node.Peer{}}
 }
 
-// Start skips the payments that the node has restored from disk.
-func (l *Log) Start(v eventloop.View) { l.poolSeq = v.Pool().Seq() }
+// Start logs the tip, and skips the payments that the node has restored from disk.
+func (l *Log) Start(v eventloop.View) {
+	tip := v.Chain().Best()
+	l.printer.log.Info("loaded the chain", "height", tip.Height, "id", tip.ID)
+	l.poolSeq = v.Pool().Seq()
+}
 
-// Committed notes the blocks that a commit has stored for the first time.
+// Committed notes the blocks that a commit has stored or moved.
 func (l *Log) Committed(steps []node.Step) {
 	for i := range steps {
-		step := &steps[i]
-		if len(step.Entries) == 0 || len(step.Bodies) == 0 { // the block was stored before, or is invalid
-			continue
+		switch step := &steps[i]; {
+		case len(step.Bodies) == 0: // it marks a block as invalid
+		case step.Undo:
+			l.commits.hasUndo = true
+		case len(step.Entries) > 0:
+			l.commits.stored = append(l.commits.stored, blockOf(step))
+		default:
+			l.commits.restored.add(blockOf(step))
 		}
-		state := &step.Entries[0].State
-		b := tally{count: 1, id: state.ID, height: state.Height, txs: len(step.Bodies[0].Txs())}
-		if step.Tip != state.ID {
-			b.side = 1
-		}
-		l.stored = append(l.stored, b)
 	}
 }
 
-// Update logs the effects of a call of the sync protocol, which has returned the given actions. It also logs the
-// summaries that are due, so it must be called about once a second even if nothing happens.
-func (l *Log) Update(t eventloop.Turn, actions []netsync.Action) {
+func blockOf(step *node.Step) tally {
+	b := &step.Bodies[0]
+	return tally{count: 1, kind: kind{isOnSide: step.Tip != b.ID()}, id: b.ID(), height: b.Block().Coinbase.Height, txs: len(b.Txs())}
+}
+
+// Update logs the effects of a call of the sync protocol, which has returned the given actions, and has changed the own
+// blocks as given. It also logs the summaries that are due, so it must be called about once a second even if nothing
+// happens.
+func (l *Log) Update(t eventloop.Turn, actions []netsync.Action, own ownblocks.Changes) {
 	p := l.printer
 	now := time.Now()
 	l.noteDownloads(actions)
-	for _, b := range l.stored {
-		p.addBlock(now, l.withSender(t.View(), b))
+	for _, b := range l.commits.stored {
+		p.addBlock(now, l.withOrigin(t.View(), b, own))
 	}
-	l.stored = l.stored[:0]
 	l.addReorgs(t.View(), now)
+	if !l.commits.hasUndo { // otherwise, the reorganisation's line has counted them
+		p.addRestored(now, l.commits.restored)
+	}
+	p.addOwnMoves(now, own)
+	l.commits = commits{stored: l.commits.stored[:0]}
 	l.addPayments(t, now)
 	p.addDueSummaries(now, func() bool {
 		_, syncing := t.Node().Syncing()
@@ -98,11 +119,15 @@ func (l *Log) noteDownloads(actions []netsync.Action) {
 	}
 }
 
-// withSender adds the peer from which a block was downloaded or, failing that, the first one that announced it. In a
-// sync, the headers come from one peer, and the blocks from several.
-func (l *Log) withSender(v eventloop.View, b tally) tally {
-	if from, ok := l.downloads[b.id]; ok {
-		delete(l.downloads, b.id)
+// withOrigin marks an own block. To any other, it adds the peer from which it was downloaded or, failing that, the
+// first one that announced it. In a sync, the headers come from one peer, and the blocks from several.
+func (l *Log) withOrigin(v eventloop.View, b tally, own ownblocks.Changes) tally {
+	from, isDownloaded := l.downloads[b.id]
+	delete(l.downloads, b.id)
+	if origin, ok := own.Stored[b.id]; ok {
+		b.isOwn = true
+		b.worker = origin.Worker
+	} else if isDownloaded {
 		b.senders = []node.Peer{from}
 		b.downloaded = 1
 	} else if sight, ok := v.Chain().Sight(b.id); ok {

@@ -3,21 +3,29 @@ package activitylog
 import (
 	"cmp"
 	"log/slog"
+	"slices"
 	"time"
 
+	"cairn/daemon/internal/ownblocks"
 	"cairn/node"
 	"cairn/p2p"
 )
 
 // A printer decides which lines the log gets. It queues them until print is called, because the names of their senders
-// are too costly to look up for each block of a sync. Blocks and payments have separate throttles, so that a load of
-// payments hides no block.
+// are too costly to look up for each block of a sync. Payments and each kind of block have separate throttles, so that
+// a load of one hides none of the others.
 type printer struct {
 	log      *slog.Logger
-	sync     summary // downloaded blocks, until the sync ends
-	blocks   throttle
+	blocks   []*stream // one for each kind
 	payments throttle
 	lines    []line
+}
+
+// A stream holds back the blocks of one kind.
+type stream struct {
+	kind
+	throttle
+	sync summary // downloaded blocks, until the sync ends
 }
 
 type line struct {
@@ -27,23 +35,31 @@ type line struct {
 }
 
 func newPrinter(log *slog.Logger) *printer {
-	return &printer{log: log, blocks: newThrottle(), payments: newThrottle()}
+	p := &printer{log: log, payments: newThrottle()}
+	// This is the order in which a fork has them: our branch, the other one, and the block with which that wins.
+	for _, k := range []kind{{isOwn: true}, {isOwn: true, isOnSide: true}, {isOnSide: true}, {}} {
+		p.blocks = append(p.blocks, &stream{kind: k, throttle: newThrottle()})
+	}
+	return p
 }
 
 func (p *printer) addBlock(now time.Time, b tally) {
+	s := p.blocks[slices.IndexFunc(p.blocks, func(s *stream) bool { return s.kind == b.kind })]
 	if b.downloaded > 0 {
-		p.sync.add(now, b)
+		s.sync.add(now, b)
 		return
 	}
-	p.endSync(now)
-	if p.blocks.admit(now, b) {
+	for _, earlier := range p.blocks {
+		p.endSync(now, earlier)
+	}
+	if s.admit(now, b) {
 		p.queue(b, blockLine)
 	}
 }
 
 // endSync treats the downloaded blocks as one item, so that a flood of short syncs is summed up too.
-func (p *printer) endSync(now time.Time) {
-	if blocks := p.sync.take(); blocks.count > 0 && p.blocks.admit(now, blocks) {
+func (p *printer) endSync(now time.Time, s *stream) {
+	if blocks := s.sync.take(); blocks.count > 0 && s.admit(now, blocks) {
 		p.queue(blocks, blockLine)
 	}
 }
@@ -54,26 +70,52 @@ func (p *printer) addPayment(now time.Time, tx tally) {
 	}
 }
 
-// addReorg adds a reorganisation, after the blocks that have led to it.
 func (p *printer) addReorg(now time.Time, r *node.Reorg) {
-	p.endSync(now)
-	p.queue(p.blocks.held.take(), blockLine)
-	attrs := []any{"undone", r.Depth(), "applied", r.Length(), "above", r.Fork.Height}
-	p.lines = append(p.lines, line{message: "switched to another branch", attrs: attrs})
+	p.addMove(now, "switched to another branch", "undone", r.Depth(), "applied", r.Length(), "above", r.Fork.Height)
+}
+
+// addRestored adds stored blocks that have joined the best chain without a reorganisation.
+func (p *printer) addRestored(now time.Time, blocks tally) {
+	if blocks.count > 0 {
+		p.addMove(now, "restored blocks", "count", blocks.count, "height", blocks.height)
+	}
+}
+
+func (p *printer) addOwnMoves(now time.Time, own ownblocks.Changes) {
+	if own.Undone > 0 {
+		p.addMove(now, "own blocks went stale", "count", own.Undone)
+	}
+	if own.Restored > 0 {
+		p.addMove(now, "own blocks are no longer stale", "count", own.Restored)
+	}
+}
+
+// addMove adds a line about blocks that have joined or left the best chain, after the lines about their arrival.
+func (p *printer) addMove(now time.Time, message string, attrs ...any) {
+	p.addBlockSummaries(now)
+	p.lines = append(p.lines, line{message: message, attrs: attrs})
 }
 
 func (p *printer) addDueSummaries(now time.Time, isSyncing func() bool) {
-	if p.sync.sum.count > 0 && (p.sync.isDue(now) || !isSyncing()) {
-		p.endSync(now)
-	}
 	p.queue(p.payments.takeDue(now), paymentLine)
-	p.queue(p.blocks.takeDue(now), blockLine)
+	for _, s := range p.blocks {
+		if s.sync.sum.count > 0 && (s.sync.isDue(now) || !isSyncing()) {
+			p.endSync(now, s)
+		}
+		p.queue(s.takeDue(now), blockLine)
+	}
 }
 
 func (p *printer) addAllSummaries(now time.Time) {
-	p.endSync(now)
 	p.queue(p.payments.held.take(), paymentLine)
-	p.queue(p.blocks.held.take(), blockLine)
+	p.addBlockSummaries(now)
+}
+
+func (p *printer) addBlockSummaries(now time.Time) {
+	for _, s := range p.blocks {
+		p.endSync(now, s)
+		p.queue(s.held.take(), blockLine)
+	}
 }
 
 // queue adds the line for a tally, unless that is empty.
@@ -115,26 +157,33 @@ func paymentLine(t tally) line {
 }
 
 func blockLine(t tally) line {
-	switch {
-	case t.count > 1:
-		return blocksLine(t)
-	case t.isOwn():
-		return line{"found a block", []any{"height", t.height, "id", t.id.Short(), "txs", t.txs}, nil}
-	case t.isOnSide():
-		return line{"block on a side branch", []any{"height", t.height, "id", t.id}, t.senders}
+	l := line{blockMessage(t), []any{"count", t.count, "height", t.height}, t.senders}
+	if t.count == 1 {
+		l.attrs = []any{"height", t.height, "id", t.id}
+		if !t.isOnSide {
+			l.attrs = append(l.attrs, "txs", t.txs)
+		}
 	}
-	return line{"new block", []any{"height", t.height, "id", t.id, "txs", t.txs}, t.senders}
+	if t.worker != "" {
+		l.attrs = append(l.attrs, "worker", t.worker)
+	}
+	return l
 }
 
-func blocksLine(t tally) line {
-	attrs := []any{"count", t.count, "height", t.height}
+func blockMessage(t tally) string {
+	one, several := "new block", "new blocks"
 	switch {
-	case t.isOwn():
-		return line{"found blocks", attrs, nil}
-	case t.isOnSide():
-		return line{"blocks on a side branch", attrs, t.senders}
+	case t.isOwn && t.isOnSide:
+		one, several = "found a stale block", "found stale blocks"
+	case t.isOwn:
+		one, several = "found a block", "found blocks"
+	case t.isOnSide:
+		one, several = "block on a side branch", "blocks on a side branch"
 	case t.downloaded == t.count:
-		return line{"synced blocks", attrs, t.senders}
+		several = "synced blocks"
 	}
-	return line{"new blocks", attrs, t.senders}
+	if t.count == 1 {
+		return one
+	}
+	return several
 }

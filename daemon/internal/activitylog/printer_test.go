@@ -15,6 +15,8 @@ import (
 
 const ann, ben, nameless = node.Peer("A"), node.Peer("B"), node.Peer("C")
 
+var own, side = kind{isOwn: true}, kind{isOnSide: true}
+
 // A story drives a printer in virtual time, as Log.Update does.
 type story struct {
 	*printer
@@ -48,7 +50,10 @@ func (s *story) pass(d time.Duration) {
 func (s *story) blocks(n int, pause time.Duration, from node.Peer, b tally) {
 	for range n {
 		s.height++
-		b.count, b.height, b.senders = 1, s.height, []node.Peer{from}
+		b.count, b.height = 1, s.height
+		if !b.isOwn {
+			b.senders = []node.Peer{from}
+		}
 		s.addBlock(s.now, b)
 		s.pass(pause)
 	}
@@ -88,8 +93,8 @@ func TestPrinterNamesEachSender(t *testing.T) {
 	s.pay(1, 0, node.Self)
 	s.pay(1, 0, nameless)
 	s.blocks(1, 0, ann, tally{})
-	s.blocks(1, 0, node.Self, tally{})
-	s.blocks(1, 0, ben, tally{side: 1})
+	s.blocks(1, 0, node.Self, tally{kind: own})
+	s.blocks(1, 0, ben, tally{kind: side})
 	s.blocks(1, 0, ben, tally{downloaded: 1})
 	s.expect("new payment via=rpc", "new payment from="+p2p.Name(nameless), "new block height=1 from=ann", "found a block height=2",
 		"block on a side branch height=3 from=ben", "new block height=4 from=ben")
@@ -120,9 +125,9 @@ func TestPrinterSumsUpBurstsOfBlocks(t *testing.T) {
 		block tally
 		want  string
 	}{
-		{node.Self, tally{}, "found blocks count=980 height=1000"},
+		{node.Self, tally{kind: own}, "found blocks count=980 height=1000"},
 		{ann, tally{}, "new blocks count=980 height=1000 from=ann"},
-		{ann, tally{side: 1}, "blocks on a side branch count=980 height=1000 from=ann"},
+		{ann, tally{kind: side}, "blocks on a side branch count=980 height=1000 from=ann"},
 		{ann, tally{downloaded: 1}, "synced blocks count=980 height=1000 from=ann"}, // a thousand syncs of one block
 	} {
 		s := newStory(t)
@@ -149,13 +154,34 @@ func TestPrinterSumsUpSyncFromItsFirstBlock(t *testing.T) {
 
 func TestPrinterPutsHeldBlocksBeforeTheirReorg(t *testing.T) {
 	s := newStory(t)
-	s.blocks(burstLines, 0, node.Self, tally{})
+	s.blocks(burstLines, 0, node.Self, tally{kind: own})
 	s.skipBurst()
 	s.syncing = true
-	s.blocks(3, 0, ann, tally{downloaded: 1, side: 1})
+	s.blocks(3, 0, ann, tally{kind: side, downloaded: 1})
 	s.blocks(1, 0, ann, tally{downloaded: 1})
-	s.blocks(1, 0, ann, tally{downloaded: 1, side: 1})
+	s.blocks(1, 0, ann, tally{kind: side, downloaded: 1})
 	s.addReorg(s.now, &node.Reorg{From: chain.State{Height: 23}, To: chain.State{Height: 24}, Fork: chain.State{Height: 20}})
 	s.pass(0)
-	s.expect("synced blocks count=5 height=24 from=ann", "switched to another branch undone=3 applied=4 above=20")
+	s.expect("blocks on a side branch count=4 height=25 from=ann", "new block height=24 from=ann",
+		"switched to another branch undone=3 applied=4 above=20")
+}
+
+func TestPrinterSumsUpEachKindOfBlockSeparately(t *testing.T) {
+	s := newStory(t)
+	round := func(worker string) {
+		s.blocks(1, 0, node.Self, tally{kind: own, worker: "rig"})
+		s.blocks(1, 0, node.Self, tally{kind: kind{isOwn: true, isOnSide: true}, worker: worker})
+		s.blocks(1, 0, ann, tally{kind: side})
+		s.blocks(1, 0, ben, tally{})
+	}
+	for range burstLines {
+		round("rig")
+	}
+	s.take()
+	round("rig")
+	round("other")
+	round("rig")
+	s.pass(3 * time.Second)
+	s.expect("found blocks count=3 height=89 worker=rig", "found stale blocks count=3 height=90",
+		"blocks on a side branch count=3 height=91 from=ann", "new blocks count=3 height=92 from=ben")
 }

@@ -73,29 +73,30 @@ func (s *summary) take() tally {
 	return sum
 }
 
-// A tally describes any number of blocks, or of payments.
+// A tally describes any number of payments, or of blocks of one kind.
 type tally struct {
+	kind
 	count      int
-	side       int         // how many of the blocks were stored on a side branch
 	downloaded int         // how many of the blocks the node has requested
-	senders    []node.Peer // without duplicates; node.Self for the node's own miner or user
+	senders    []node.Peer // without duplicates; node.Self for the node's own user; empty for own blocks
+	worker     string      // the Stratum miner that has found all the blocks, if there is one
 
-	// These describe the last item, but prefer a block of the best chain to one on a side branch.
+	// These describe the last item.
 	id     chain.Hash
 	height uint64
 	txs    int
 }
 
-func (t *tally) isOnSide() bool { return t.side == t.count }
-
-func (t *tally) isOwn() bool { return len(t.senders) == 1 && t.senders[0] == node.Self }
+// A kind says how a block was stored. No line mixes blocks of different kinds.
+type kind struct{ isOwn, isOnSide bool }
 
 func (t *tally) add(later tally) {
-	if t.isOnSide() || !later.isOnSide() {
-		t.id, t.height, t.txs = later.id, later.height, later.txs
+	if t.count > 0 && t.worker != later.worker {
+		later.worker = ""
 	}
+	t.kind, t.worker = later.kind, later.worker
+	t.id, t.height, t.txs = later.id, later.height, later.txs
 	t.count += later.count
-	t.side += later.side
 	t.downloaded += later.downloaded
 	for _, p := range later.senders {
 		if !slices.Contains(t.senders, p) {

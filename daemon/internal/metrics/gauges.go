@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/ownblocks"
 	"cairn/daemon/internal/timeline"
 	"cairn/miner"
 	"cairn/node"
@@ -28,6 +29,7 @@ type Gauges struct {
 	Network *p2p.Network
 	Store   interface{ FlushStats() store.FlushStats } // may also be a Sizer
 	Miner   func() miner.Status
+	Own     func() ownblocks.Summary
 	Stratum func() *rpc.StratumStatus   // returns nil if there is no Stratum server
 	Counted func() ([]node.Peer, error) // returns the peers that count towards agreement
 }
@@ -273,7 +275,11 @@ func (g Gauges) emitMining(tell teller) {
 	tell.gauge("miner_hashes_per_second", "Recent hash rate of the built-in miner.", s.Current)
 	tell.counter("miner_hashes_total", "Hashes computed by the built-in miner.", float64(s.Hashes))
 	tell.counter("miner_blocks_total", "Blocks found by the built-in miner.", float64(s.Blocks), "outcome", "taken")
-	tell.counter("miner_blocks_total", "Blocks found by the built-in miner.", float64(s.Stale), "outcome", "late")
+	tell.counter("miner_blocks_total", "Blocks found by the built-in miner.", float64(s.Dropped), "outcome", "late")
+	own := g.Own() // no counters, because a reorganisation lowers one of the two
+	const ownHelp = "Blocks that this node has made since its start, from all sources, by their present state."
+	tell.gauge("own_blocks", ownHelp, float64(own.OnChain.Total()), "state", "on_chain")
+	tell.gauge("own_blocks", ownHelp, float64(own.Stale.Total()), "state", "stale")
 	for i, r := range s.Rates {
 		tell.gauge("miner_thread_hashes_per_second", "Recent hash rate of each thread of the built-in miner.", r, "thread", strconv.Itoa(i))
 	}
