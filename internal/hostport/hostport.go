@@ -3,6 +3,7 @@
 package hostport
 
 import (
+	"net/netip"
 	"regexp"
 	"strings"
 )
@@ -38,17 +39,26 @@ func (m Multiaddr) IsPlainTCP() bool {
 	return m.Transport == "tcp" && (m.Rest == "" || strings.HasPrefix(m.Rest, "p2p/"))
 }
 
-// loopback matches localhost, ::1 in all its spellings, and 127.0.0.0/8.
-var loopback = regexp.MustCompile(`^(localhost|(0{0,4}:){2,7}0{0,3}1|(::ffff:)?127(\.(25[0-5]|(2[0-4]|1\d|[1-9])?\d)){3})$`)
-
 // IsLoopback reports whether a multiaddress or HOST:PORT is on loopback, so that only this computer can reach it.
-func IsLoopback(address string) bool { return loopback.MatchString(hostOf(address)) }
+func IsLoopback(address string) bool { return ipOf(address).IsLoopback() }
 
 // IsLocalhost reports whether the host of a multiaddress or HOST:PORT is localhost, or one of the two addresses of
 // that name. Any other address on loopback, such as 127.0.0.2, may have another server on the same port.
 func IsLocalhost(address string) bool {
+	ip := ipOf(address)
+	return ip == localhost || ip == netip.IPv6Loopback()
+}
+
+var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// ipOf returns the IP address in a multiaddress or HOST:PORT. For any name but localhost, it returns the zero Addr.
+func ipOf(address string) netip.Addr {
 	host := hostOf(address)
-	return host == "localhost" || host == "127.0.0.1" || host == "::1"
+	if host == "localhost" {
+		return localhost
+	}
+	ip, _ := netip.ParseAddr(host)
+	return ip.Unmap()
 }
 
 // hostOf returns the host of a multiaddress or HOST:PORT, or "" if there is no port.

@@ -1,9 +1,7 @@
 package hostport
 
 import (
-	"fmt"
 	"net"
-	"net/netip"
 	"testing"
 )
 
@@ -28,20 +26,19 @@ func TestParseFindsHostAndPort(t *testing.T) {
 	}
 }
 
-func TestIsLoopbackAgreesWithNetip(t *testing.T) {
-	hosts := []string{
-		"localhost", "localhost.example.org", "127.0.0.1.example.org", "127.0.0.01", "127.1", "", "0.0.0.0", "128.0.0.1", "10.127.0.1",
-		"::1", "0:0:0:0:0:0:0:1", "0::0001", "::", "::10", "::1:1", "1::1", "::ffff:127.0.0.1", "::ffff:192.0.2.1",
-	}
-	for n := range 300 {
-		hosts = append(hosts, fmt.Sprint("127.0.0.", n))
-	}
-	for _, host := range hosts {
-		ip, _ := netip.ParseAddr(host)
-		want := ip.IsLoopback() || host == "localhost"
-		for _, address := range []string{net.JoinHostPort(host, "1"), "/dns/" + host + "/udp/1/quic-v1"} {
-			if IsLoopback(address) != want {
-				t.Errorf("%s: want %v", address, want)
+func TestIsLoopbackAcceptsEverySpelling(t *testing.T) {
+	for want, hosts := range map[bool][]string{
+		true: {"localhost", "127.0.0.1", "127.255.0.9", "::1", "0:0:0:0:0:0:0:1", "0::0001", "::ffff:127.0.0.1", "::ffff:7f00:1"},
+		false: {
+			"localhost.example.org", "127.0.0.1.example.org", "127.0.0.01", "127.0.0.256", "127.1", "", "0.0.0.0", "128.0.0.1", "10.127.0.1",
+			"::", "::10", "::1:1", "1::1", ":::1", "0:0:1", "::ffff:192.0.2.1",
+		},
+	} {
+		for _, host := range hosts {
+			for _, address := range []string{net.JoinHostPort(host, "1"), "/dns/" + host + "/udp/1/quic-v1"} {
+				if IsLoopback(address) != want {
+					t.Errorf("%s: want %v", address, want)
+				}
 			}
 		}
 	}
@@ -50,6 +47,7 @@ func TestIsLoopbackAgreesWithNetip(t *testing.T) {
 func TestIsLocalhostOmitsTheRestOfLoopback(t *testing.T) {
 	for address, want := range map[string]bool{
 		"localhost:1": true, "127.0.0.1:1": true, "[::1]:1": true, "/ip6/::1/tcp/1": true, "127.0.0.2:1": false, ":1": false, "": false,
+		"[0::0001]:1": true, "[::ffff:7f00:1]:1": true, "[::ffff:7f00:2]:1": false,
 	} {
 		if IsLocalhost(address) != want {
 			t.Errorf("%q: want %v", address, want)

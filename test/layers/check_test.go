@@ -393,7 +393,7 @@ func (s *source) purity() {
 func (s *source) pureImport(spec *ast.ImportSpec) {
 	name := imported(spec)
 	for _, forbidden := range impure {
-		if under(name, forbidden) {
+		if under(name, forbidden) && name != "net/netip" { // it does no I/O
 			s.violation(spec.Pos(), "pure %s imports %s", s.folder, name)
 		}
 	}

@@ -94,6 +94,7 @@ func TestInspectRejectsImpureImports(t *testing.T) {
 		importing("daemon/node.go", path, "").check(t)
 		importing("node/tree_test.go", path, "").check(t)
 	}
+	importing("internal/hostport/hostport.go", "net/netip", "").check(t)
 	sample{"node/tree.go", "package node\n\nimport . \"time\"\n", "dot import"}.check(t)
 	sample{"chain/gen.go", "//go:build ignore\n\npackage main\n\nimport _ \"os\"\n", ""}.check(t)
 }
