@@ -49,6 +49,9 @@ func IsURI(s string) bool {
 	return ok && strings.EqualFold(scheme, uriScheme)
 }
 
+// escapeText escapes the characters that are text in BIP21, but not in the query of a web form.
+var escapeText = strings.NewReplacer("+", "%2B", ";", "%3B")
+
 // parseURI parses a payment request. Unlike BIP21, it refuses every unknown parameter, because that may be a mistyped
 // amount, without which any payment would count.
 func parseURI(s string) (v Request, err error) {
@@ -57,7 +60,7 @@ func parseURI(s string) (v Request, err error) {
 		return v, fmt.Errorf("invalid payment request %.80q: expected a URI like %s:ADDRESS?amount=1.5", s, uriScheme)
 	}
 	v.Address = u.Opaque
-	q, err := url.ParseQuery(strings.ReplaceAll(u.RawQuery, "+", "%2B"))
+	q, err := url.ParseQuery(escapeText.Replace(u.RawQuery))
 	if err != nil {
 		return v, fmt.Errorf("the payment request %.80q is mistyped or incomplete: %w", s, err)
 	}

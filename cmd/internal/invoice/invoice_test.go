@@ -37,6 +37,7 @@ func TestParseURI(t *testing.T) {
 	for uri, want := range map[string]Request{
 		"cairn:" + a:                              {Address: a},
 		"CAIRN:" + a + "?amount=50":               {Address: a, Amount: rpc.Amount(50 * chain.CRN)},
+		"cairn:" + a + "?label=a;b&message=;":     {Address: a, Label: "a;b", Message: ";"},
 		"cairn:" + a + "?label=a+b":               {Address: a, Label: "a+b"},
 		"cairn:" + a + "?label=Order#12&amount=3": {Address: a, Amount: rpc.Amount(3 * chain.CRN), Label: "Order#12"},
 		"CAIRN:" + a + "?AMOUNT=3&Message=HI":     {Address: a, Amount: rpc.Amount(3 * chain.CRN), Message: "HI"},
@@ -54,6 +55,7 @@ func TestParseURI(t *testing.T) {
 		"cairn:" + a + "?amount=1&amount=2":  "2 times",
 		"cairn:" + a + "?req-escrow=1":       "req-escrow",
 		"cairn:" + a + "?amount=1&AMOUNT=2":  "2 times",
+		"cairn:" + a + "?amount=1;label=a":   "1;label=a",
 		"cairn:" + a + "?amount=1#2":         "1#2",
 		"cairn:" + a + "?ammount=3":          `"ammount"`,
 		"cairn:" + a + "?label=Tom&Jerry":    `"jerry"`,
