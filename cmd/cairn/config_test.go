@@ -1,9 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"net"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -116,6 +118,66 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 }
 
 // The environment may name the config file. A file that is named must exist.
+func TestConfigFileNeverChangesText(t *testing.T) {
+	for _, c := range []struct{ command, flag string }{
+		{"node", "record"}, {"node", "rpc-password"}, {"node", "name"}, {"send", "memo"}, {"wallet request", "message"},
+	} {
+		section := strings.ReplaceAll(c.command, " ", "-")
+		for value, want := range map[string]string{ // "" if it is refused
+			`"1234.50"`: "1234.50", `'false'`: "false", "2024": "2024", "2024-10-01": "2024-10-01",
+			"false": "", "1234.50": "", "1e3": "", "inf": "", "0x10": "", "1_000": "", "+49": "", "2024-10-01 10:00:00": "",
+		} {
+			for _, form := range []string{"\n%s.%s = %s\n", "[%s]\n%s = %s\n", "\n%s = { json = true, %s = %s }\n"} {
+				dir, file := t.TempDir(), fmt.Sprintf(form, section, c.flag, value)
+				testfile.Write(t, filepath.Join(dir, datadir.Config), file)
+				cmd, err := cmdtest.Configure(t, append(strings.Fields(c.command), "--data-dir", dir)...)
+				switch {
+				case want == "" && (err == nil || !strings.Contains(err.Error(), "line 2: "+section+"."+c.flag+" needs text")):
+					t.Errorf("%q: %v", file, err)
+				case want != "" && (err != nil || filepath.Base(cmd.Flag(c.flag).Value.String()) != want):
+					t.Errorf("%q is not read as %s: %v", file, want, err)
+				}
+			}
+		}
+	}
+}
+
+func TestConfigFileHasNumbersInAnyForm(t *testing.T) {
+	dir := t.TempDir()
+	testfile.Write(t, filepath.Join(dir, datadir.Config), "hashrate = 1e6\nmax-peers = 1_0\nrisk.adversary = 0.25\n")
+	for _, command := range []string{"node", "risk"} {
+		if _, err := cmdtest.Configure(t, command, "--data-dir", dir); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestWrongValueNamesItsSource(t *testing.T) {
+	for _, c := range []struct{ command, flag, value string }{
+		{"node", "nat", "false"},
+		{"node", "nice", "20"},
+		{"node", "metrics", "99999"},
+		{"node", "hashrate", "true"},
+		{"risk", "adversary", "7"},
+		{"sim run partition", "seeds", "0.5"},
+	} {
+		t.Run(c.flag, func(t *testing.T) {
+			dir := t.TempDir()
+			expect := func(source string, flags ...string) {
+				r := cmdtest.Run(t, slices.Concat(strings.Fields(c.command), []string{"--data-dir", dir}, flags)...)
+				if r.Code == 0 || !strings.Contains(r.Err, source) {
+					t.Errorf("the error must name %q: %+v", source, r)
+				}
+			}
+			testfile.Write(t, filepath.Join(dir, datadir.Config), "\n"+c.flag+" = "+c.value+"\n")
+			expect(datadir.Config + ", line 2: " + c.flag)
+			t.Setenv(cmdutil.EnvName(c.flag), c.value)
+			expect("cairn: " + cmdutil.EnvName(c.flag))
+			expect("cairn: --"+c.flag, "--"+c.flag, c.value)
+		})
+	}
+}
+
 func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, datadir.Config), "nodes = \"7\"\n")

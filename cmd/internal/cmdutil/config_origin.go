@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
@@ -41,6 +42,15 @@ func (env *Env) Setter(flag string) string {
 		return f.Annotations[writtenAs][0]
 	}
 	return "the flag --" + flag
+}
+
+// nameAsWritten returns the variable, or the config file's line and key, that has set a flag. Without one, it returns
+// the flag itself.
+func (env *Env) nameAsWritten(flag flagname.Wrong) string {
+	if f := env.flags.Lookup(string(flag)); f != nil && len(f.Annotations[writtenAs]) > 0 {
+		return f.Annotations[writtenAs][0]
+	}
+	return flag.Error()
 }
 
 // ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.

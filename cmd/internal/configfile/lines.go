@@ -2,6 +2,7 @@ package configfile
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,7 +20,8 @@ const maxKeyLength = 1000
 type definition struct {
 	key      string // with its section, as in wait.nodes
 	isHeader bool
-	offset   int // in the file's text
+	offset   int      // in the file's text
+	nonText  []string // the keys on this line whose values cannot be text; see nonTextKeys
 }
 
 // findDefinitions returns the definitions before the first syntax error, unless the text has too many keys.
@@ -42,6 +44,7 @@ func findDefinitions(text string) (definitions []definition, err error) {
 			section = d.key + "."
 		} else {
 			d.key = section + d.key
+			d.nonText = nonTextKeys(d.key, expression.Value())
 		}
 		definitions = append(definitions, d)
 	}
@@ -56,6 +59,30 @@ func readDefinition(expression *unstable.Node) definition {
 	}
 	d.key = strings.Join(parts, ".")
 	return d
+}
+
+// plainValue matches the whole numbers and dates whose spelling the decoder keeps, unlike that of 0x10 or 1_000.
+var plainValue = regexp.MustCompile(`^(0|-?[1-9]\d*|\d{4}-\d\d-\d\d)$`)
+
+// nonTextKeys returns the key, or those in its inline table, whose value is neither a string nor a plainValue.
+func nonTextKeys(key string, value *unstable.Node) (keys []string) {
+	switch value.Kind {
+	case unstable.String:
+	case unstable.Array:
+		for elements := value.Children(); elements.Next() && keys == nil; {
+			keys = nonTextKeys(key, elements.Node())
+		}
+	case unstable.InlineTable:
+		for pairs := value.Children(); pairs.Next(); {
+			pair := pairs.Node()
+			keys = append(keys, nonTextKeys(key+"."+readDefinition(pair).key, pair.Value())...)
+		}
+	default:
+		if !plainValue.Match(value.Data) {
+			return []string{key}
+		}
+	}
+	return keys
 }
 
 func countKeys(node *unstable.Node) (keys int) {

@@ -1,4 +1,5 @@
-// Package flagname knows what other programs call Cairn's flags, for hints about a command line or a config file.
+// Package flagname names Cairn's flags in errors and hints about a command line or a config file. It also knows what
+// other programs call them.
 package flagname
 
 import (

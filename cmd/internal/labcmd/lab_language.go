@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/lab/class/catalogue"
 	"cairn/rpc/web"
 )
@@ -44,7 +45,7 @@ func openTranslation(env *cmdutil.Env, language string) (t *web.Translation, rep
 		t, *report, err = catalogue.Read(data)
 	}
 	if err != nil {
-		return nil, nil, cmdutil.BadInput(fmt.Errorf("--language %s: %w", language, err))
+		return nil, nil, cmdutil.BadInput(fmt.Errorf("%w %s: %w", flagname.Wrong("language"), language, err))
 	}
 	writeTranslationReport(env.Err, language, report)
 	return t, report, nil

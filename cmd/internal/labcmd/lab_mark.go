@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/internal/atomicfile"
 	"cairn/internal/sheet"
 	"cairn/lab/class/classpage"
@@ -58,7 +59,7 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	target := cmp.Or(o.csv, filepath.Join(folder, "marks.csv"))
 	if filepath.Ext(target) != ".csv" {
-		return cmdutil.BadInput(fmt.Errorf("--csv %s: the name must end with .csv", target))
+		return cmdutil.BadInput(fmt.Errorf("%w %s: the name must end with .csv", flagname.Wrong("csv"), target))
 	}
 	if _, err := openList(target); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/lab/sweep"
 )
 
@@ -37,15 +38,15 @@ func parsePart(text string, env func(string) string) (p part, err error) {
 		}
 	}
 	if number == "i" {
-		return p, fmt.Errorf("--part %s: this is no task of a cluster, because neither %s is set: write a number, such as 3/10",
-			text, strings.Join(taskNumbers, " nor "))
+		return p, fmt.Errorf("%w %s: this is no task of a cluster, because neither %s is set: write a number, such as 3/10",
+			flagname.Wrong("part"), text, strings.Join(taskNumbers, " nor "))
 	}
 	p.number, err = strconv.Atoi(number)
 	if err == nil {
 		p.of, err = strconv.Atoi(of)
 	}
 	if err != nil || p.number < least || p.number > p.of || p.of < 1 || p.of > 100_000 {
-		return p, fmt.Errorf("--part %s: part %s does not exist: write i/10 or, for example, 3/10", text, number)
+		return p, fmt.Errorf("%w %s: part %s does not exist: write i/10 or, for example, 3/10", flagname.Wrong("part"), text, number)
 	}
 	if p.number == 0 {
 		p.number = p.of

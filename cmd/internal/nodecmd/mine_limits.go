@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"cairn/cmd/internal/flagname"
 )
 
 // ParseHashrate parses a hash rate in hashes per second, such as 250000, 250k, 1M or 1.5G. The unit may be in upper or
@@ -15,7 +17,7 @@ func ParseHashrate(s string) (float64, error) {
 	rate, err := strconv.ParseFloat(digits, 64)
 	rate *= unit
 	if err != nil || !known || !(rate >= 0 && rate < 1e15) {
-		return 0, fmt.Errorf("--hashrate %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", s)
+		return 0, fmt.Errorf("%w %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", flagname.Wrong("hashrate"), s)
 	}
 	return rate, nil
 }

@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/datadir"
@@ -96,12 +97,12 @@ func (o *newNetworkOptions) committee(env *cmdutil.Env) (*chain.Validators, erro
 	for i, word := range o.validators {
 		m, err := parseValidator(word, i)
 		if err != nil {
-			return nil, cmdutil.Usagef("--validators: %w", err)
+			return nil, cmdutil.Usagef("%w: %w", flagname.Wrong("validators"), err)
 		}
 		v.Members = append(v.Members, m)
 	}
 	if err := v.Check(); err != nil {
-		return nil, cmdutil.Usagef("--validators: %w", err)
+		return nil, cmdutil.Usagef("%w: %w", flagname.Wrong("validators"), err)
 	}
 	return v, nil
 }

@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 )
 
 // networkRules is a network that has no genesis block yet.
@@ -84,7 +85,7 @@ func (o ruleOptions) rules(env *cmdutil.Env, name string) (networkRules, error) 
 			continue
 		}
 		if err := flag.set(&r, strings.TrimSpace(*o[flag.name])); err != nil {
-			return r, cmdutil.Usagef("--%s %q: %w", flag.name, *o[flag.name], err)
+			return r, cmdutil.Usagef("%w %q: %w", flagname.Wrong(flag.name), *o[flag.name], err)
 		}
 	}
 	r.params.Genesis = chain.NewGenesis(0, 0, "", r.funds(chain.Address{}))
@@ -195,7 +196,7 @@ func (o voteOptions) validators() (*chain.Validators, error) {
 	check := func(flag string, trial chain.Validators) error {
 		trial.Members = []chain.Validator{{Name: "any"}}
 		if err := trial.Check(); err != nil {
-			return cmdutil.Usagef("--%s: %w", flag, err)
+			return cmdutil.Usagef("%w: %w", flagname.Wrong(flag), err)
 		}
 		return nil
 	}

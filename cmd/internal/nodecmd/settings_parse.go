@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/daemon"
@@ -70,7 +71,7 @@ var (
 func (r numberRange) parse(flag, text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < r.min || n > r.max {
-		return 0, cmdutil.Usagef("--%s %s: %s", flag, text, r.advice)
+		return 0, cmdutil.Usagef("%w %s: %s", flagname.Wrong(flag), text, r.advice)
 	}
 	return n, nil
 }
@@ -78,21 +79,22 @@ func (r numberRange) parse(flag, text string) (int, error) {
 func parseBlockTime(flag, text string) (time.Duration, error) {
 	d, err := parseInterval(text)
 	if err != nil || d != 0 && d < daemon.MinBlockTime {
-		return 0, cmdutil.Usagef("--%s %s: give a duration of at least %v, like 5s, or 0 for none", flag, text, daemon.MinBlockTime)
+		return 0, cmdutil.Usagef("%w %s: give a duration of at least %v, like 5s, or 0 for none",
+			flagname.Wrong(flag), text, daemon.MinBlockTime)
 	}
 	return d, nil
 }
 
 func parseLogLevel(flag, text string) (level slog.Level, err error) {
 	if level.UnmarshalText([]byte(text)) != nil {
-		return level, fmt.Errorf("--%s %q: choose debug, info, warn or error", flag, text)
+		return level, fmt.Errorf("%w %q: choose debug, info, warn or error", flagname.Wrong(flag), text)
 	}
 	return level, nil
 }
 
 func parseLogFormat(flag, text string) (isJSON bool, err error) {
 	if text != "text" && text != "json" {
-		return false, fmt.Errorf("--%s %q: choose text or json", flag, text)
+		return false, fmt.Errorf("%w %q: choose text or json", flagname.Wrong(flag), text)
 	}
 	return text == "json", nil
 }
@@ -111,7 +113,7 @@ func (d networkDefaults) parseNAT(flag, text string) (bool, error) {
 	case "on", "off":
 		return text == "on", nil
 	}
-	return false, fmt.Errorf("--%s %q: choose auto, on or off", flag, text)
+	return false, fmt.Errorf("%w %q: choose auto, on or off", flagname.Wrong(flag), text)
 }
 
 // discovery returns the setter for --discover.
@@ -120,7 +122,7 @@ func (s *settings) discovery(d networkDefaults) setter {
 	return func(_ string, methods []string) error {
 		for _, method := range methods {
 			if !slices.Contains([]string{lan, dht, none}, method) {
-				return fmt.Errorf("--discover %q: choose %s, %s or %s", method, lan, dht, none)
+				return fmt.Errorf("%w %q: choose %s, %s or %s", flagname.Wrong("discover"), method, lan, dht, none)
 			}
 			if method == none && len(methods) > 1 {
 				return errors.New("--discover none cannot be combined with other values")
@@ -146,7 +148,7 @@ func listenMultiaddrs(flag, value string) ([]string, error) {
 	at, err := net.ResolveTCPAddr("tcp", addr)
 	switch {
 	case err != nil:
-		return nil, cmdutil.Usagef("--listen %q: give an address of this machine: %w", value, err)
+		return nil, cmdutil.Usagef("%w %q: give an address of this machine: %w", flagname.Wrong("listen"), value, err)
 	case at.IP == nil:
 		return noderun.TCPAndQUIC("/ip4/0.0.0.0", at.Port), nil
 	case at.IP.To4() != nil:

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/target"
@@ -73,7 +74,7 @@ func (r resolver) peerAddresses(self localnode.Node, peers []string) (addrs []st
 		}
 		addr, err := r.peerAddress(self, peer)
 		if err != nil {
-			return nil, fmt.Errorf("--peer: %w", err)
+			return nil, fmt.Errorf("%w: %w", flagname.Wrong("peer"), err)
 		}
 		addrs = append(addrs, addr)
 	}
@@ -102,7 +103,7 @@ func parseLabels(p *chain.Params, values []string) (labels []noderun.Label, err 
 	for _, value := range values {
 		label, err := parseLabel(p, value)
 		if err != nil {
-			return nil, fmt.Errorf("--label %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", value, err)
+			return nil, fmt.Errorf("%w %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", flagname.Wrong("label"), value, err)
 		}
 		labels = append(labels, label)
 	}

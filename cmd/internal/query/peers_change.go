@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/flagname"
 	"cairn/rpc"
 )
 
@@ -125,7 +126,7 @@ func banCommand() *cobra.Command {
 	cmd.Flags().DurationVar(&lasts, "for", 24*time.Hour, "the duration of the ban")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if lasts <= 0 {
-			return cmdutil.Usagef("--for %v: give a positive duration, such as 10m", lasts)
+			return cmdutil.Usagef("%w %v: give a positive duration, such as 10m", flagname.Wrong("for"), lasts)
 		}
 		return nil
 	}

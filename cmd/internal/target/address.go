@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cairn/cmd/internal/flagname"
 	"cairn/internal/hostport"
 )
 
@@ -18,7 +19,7 @@ func HostPort(flag, value string) (string, error) {
 		return "", nil
 	}
 	if _, rest, url := strings.Cut(addr, "://"); url {
-		return "", Usagef("--%s %q is a URL: give only HOST:PORT, like %s", flag, value, strings.TrimRight(rest, "/"))
+		return "", Usagef("%w %q is a URL: give only HOST:PORT, like %s", flagname.Wrong(flag), value, strings.TrimRight(rest, "/"))
 	}
 	if m, _ := hostport.Parse(addr); m.IsPlainTCP() && m.Rest == "" {
 		addr = m.HostPort()
@@ -27,10 +28,10 @@ func HostPort(flag, value string) (string, error) {
 	}
 	_, port, err := net.SplitHostPort(addr)
 	if err != nil || strings.Contains(addr, "/") {
-		return "", Usagef("--%s %q: expected HOST:PORT, like 127.0.0.1:%d, or only the port", flag, value, examplePort)
+		return "", Usagef("%w %q: expected HOST:PORT, like 127.0.0.1:%d, or only the port", flagname.Wrong(flag), value, examplePort)
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || fmt.Sprint(n) != port {
-		return "", Usagef("--%s %q: a port is a number from 0 to 65535", flag, value)
+		return "", Usagef("%w %q: a port is a number from 0 to 65535", flagname.Wrong(flag), value)
 	}
 	return addr, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/query"
 	"cairn/lab"
 	"cairn/rpc"
@@ -65,7 +66,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 		ids = append(ids, id)
 	}
 	if o.until < 0 {
-		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", o.until)
+		return cmdutil.Usagef("%w %d: give a depth of 0 or more; 0 never exits", flagname.Wrong("until"), o.until)
 	}
 	until := condition{depth: o.until, named: len(ids) > 0, onlyNew: o.onlyNew && len(ids) == 0}
 	if o.lines || !onScreen(env) {

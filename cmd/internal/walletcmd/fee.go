@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -45,7 +46,8 @@ func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, 
 	}
 	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
 	if err == nil && o.rate < uint64(info.MinFee) {
-		err = cmdutil.Usagef("--fee-rate %d: the node's mempool currently requires at least %d grains per 1000 bytes", o.rate, info.MinFee)
+		err = cmdutil.Usagef("%w %d: the node's mempool currently requires at least %d grains per 1000 bytes",
+			flagname.Wrong("fee-rate"), o.rate, info.MinFee)
 	}
 	return chain.Amount(o.rate), err
 }

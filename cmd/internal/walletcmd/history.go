@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
@@ -100,7 +101,7 @@ type historyEntry struct {
 
 func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	if o.limit < 0 {
-		return cmdutil.Usagef("--limit %d: must not be negative; 0 shows all", o.limit)
+		return cmdutil.Usagef("%w %d: must not be negative; 0 shows all", flagname.Wrong("limit"), o.limit)
 	}
 	scope := walletview.WithRewards
 	if o.payments {

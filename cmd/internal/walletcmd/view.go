@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/walletview"
 	"cairn/wallet"
 )
@@ -50,7 +51,7 @@ func (g *gapOption) addFlag(cmd *cobra.Command) {
 
 func (g *gapOption) value() (uint32, error) {
 	if *g < 1 || *g > maxGap {
-		return 0, cmdutil.Usagef("--gap %d: give a number from 1 to %d", *g, maxGap)
+		return 0, cmdutil.Usagef("%w %d: give a number from 1 to %d", flagname.Wrong("gap"), *g, maxGap)
 	}
 	return uint32(*g), nil
 }
