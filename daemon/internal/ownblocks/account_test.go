@@ -67,7 +67,7 @@ func TestRecentIDsKeepLatestAndForgetOldest(t *testing.T) {
 	}
 }
 
-// BenchmarkMemoryOfMillionBlocks reports the account's size with all its blocks on the chain, and with all of them stale.
+// BenchmarkMemoryOfMillionBlocks reports the account's size with all blocks on the chain, and with all stale.
 func BenchmarkMemoryOfMillionBlocks(b *testing.B) {
 	const blocks = 1_000_000
 	heap := func() float64 {
