@@ -50,3 +50,15 @@ func TestNewBarDrawsNothingForShortWork(t *testing.T) {
 		}
 	})
 }
+
+func TestNewBarMeasuresTheRateFromItsCreation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		bar := NewBar(&out, 1000, "finding blocks", "blocks")
+		time.Sleep(2 * time.Second)
+		_ = bar.Add(500)
+		if !strings.Contains(out.String(), "(250 blocks/s)") {
+			t.Errorf("%q", out.String())
+		}
+	})
+}
