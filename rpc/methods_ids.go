@@ -74,6 +74,9 @@ func hasDigitsAt(id chain.Hash, at int, digits string) bool {
 // IsEnd reports whether s can only be an end that is long enough for the index, so that findids misses no match.
 func (s ShortID) IsEnd() bool { return len(s.last) >= fewestDigits }
 
+// IsBare reports whether s has no "…", and so matches both the beginning and the end of an id.
+func (s ShortID) IsBare() bool { return s.either }
+
 // indexPrefix returns the first bytes of the ids that end like s, or nil if s has too few digits of an end. An id is
 // printed with its bytes reversed.
 func (s ShortID) indexPrefix() []byte {

@@ -59,7 +59,8 @@ var jsonFields = map[string]string{
 		"`stall` if something holds it up." + bytesFields + verdictFields,
 	"cairn wait": "`result`, `agreed`, `have` and `need` (numbers of nodes), `depth` on the\n" +
 		"queried node, `depths` on all nodes, `risk`, `verdict`; `trouble` if its last query\n" +
-		"failed; `stall` if something holds it up. For an address or `name`, these describe `txid`,\n" +
+		"failed; `stall` if something holds it up; `txid`, unless a shortened id matches none.\n" +
+		"For an address or `name`, these describe `txid`,\n" +
 		"the payment that completes the `amount`; `payments` lists those up to it, with their `total`." + verdictFields,
 	"cairn wallet address": "`address`.",
 	"cairn wallet balance": "`confirmed`, `dust`, `immature`, `unconfirmed`, `total`, `coins`, `height`;\n" +

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/hex"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -53,13 +54,15 @@ func TestEveryShownIDWorksInTheNextCommand(t *testing.T) {
 	}
 	w.readScreens()
 	maps.Copy(w.shown, w.read("wait "+w.paid.ID().String()))
-	w.must(w.node.Close())
-	w.start()
+	w.restart()
 	w.enterAll()
 
 	cmdtest.Run(t, "watch", cmdutil.Short(w.early.ID()), "--until", "1").Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "rpc", "reconsiderblock", cmdutil.Short(w.invalid)).Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "tips").ExpectAbsent(t, "invalid")
+
+	w.enterCollidingID()
+	w.enterIDsBeforeTheyArrive()
 }
 
 func TestEveryPlaceForAnIDIsInIDInputs(t *testing.T) {
@@ -115,6 +118,12 @@ func (w *idWorld) start() {
 	w.node, err = regtest.Start(regtest.Config{Dir: w.dir})
 	w.must(err)
 	w.client = w.node.Client()
+}
+
+// restart makes the node forget the beginnings of the ids of confirmed payments.
+func (w *idWorld) restart() {
+	w.must(w.node.Close())
+	w.start()
 }
 
 // reachEveryState lets the side branch of a world win, and adds the states that this leaves out.
@@ -198,4 +207,64 @@ func (w *idWorld) enter(line, short string) {
 	if want := run(whole); got != want {
 		w.Errorf("cairn %s with %s:\n%+v\nwith %s:\n%+v", line, short, got, whole, want)
 	}
+}
+
+// enterCollidingID confirms a payment whose first four digits are the last four of an older block.
+func (w *idWorld) enterCollidingID() {
+	blocks := map[string]chain.Hash{}
+	for _, b := range w.blocks {
+		blocks[b.ID().String()[cmdutil.IDDigits-4:]] = b.ID()
+	}
+	var tx *chain.Tx
+	var block chain.Hash
+	for fee := chain.Amount(usualFee); block == (chain.Hash{}); fee++ {
+		tx = w.strangerPays(6, fee, chaintest.Address(shopKey))
+		block = blocks[tx.ID().String()[:4]]
+	}
+	w.mine(tx)
+	w.restart()
+	whole := tx.ID().String()
+	for _, command := range []string{"tx", "explain", "proof"} {
+		cmdtest.Run(w.T, command, "0x"+whole[:4]).Expect(w.T, cmdutil.ExitFailure, "is ambiguous", whole, block.String())
+	}
+	cmdtest.Run(w.T, "tx", whole[:4]+"…").Expect(w.T, cmdutil.ExitOK, whole)
+	cmdtest.Run(w.T, "block", "…"+whole[:4]).Expect(w.T, cmdutil.ExitOK, block.String())
+	for _, command := range []string{"wait", "watch"} {
+		cmdtest.Run(w.T, command, whole[:4]).Expect(w.T, cmdutil.ExitUsage, "eight digits")
+	}
+	cmdtest.Run(w.T, "wait", whole[:8], "--timeout", "1ms").Expect(w.T, cmdutil.ExitUnknown, "found payment "+whole, "not confirmed yet")
+}
+
+// enterIDsBeforeTheyArrive waits for payments that the node gets later, just before a restart.
+func (w *idWorld) enterIDsBeforeTheyArrive() {
+	for i, line := range []string{"wait FIRST --confirmations 1", "wait LAST --confirmations 1", "watch FIRST --until 1"} {
+		tx := w.strangerPays(7+i, usualFee, chaintest.Address(shopKey))
+		args := strings.Fields(strings.NewReplacer("FIRST", tx.ID().String()[:8], "LAST", tx.ID().Short()).Replace(line))
+		notes := &noteTrigger{text: "looking for " + args[1], then: func() {
+			w.mine(tx)
+			w.restart()
+		}}
+		root := rootCommand()
+		root.SetOut(io.Discard)
+		root.SetErr(notes)
+		_, err := cmdutil.RunLine(w.Context(), root, args)
+		if err != nil || !strings.Contains(notes.written, "found payment "+tx.ID().String()) {
+			w.Errorf("cairn %s: %v\n%s", line, err, notes.written)
+		}
+	}
+}
+
+// A noteTrigger collects a command's notes, and calls a function when one contains a text.
+type noteTrigger struct {
+	text    string
+	then    func()
+	written string
+}
+
+func (n *noteTrigger) Write(note []byte) (int, error) {
+	if strings.Contains(string(note), n.text) {
+		n.then()
+	}
+	n.written += string(note)
+	return len(note), nil
 }

@@ -22,6 +22,14 @@ func PluralInWords[N ~int | ~int64 | ~uint64](n N, one, many string) string {
 	return Plural(n, one, many)
 }
 
+// All formats a whole group of at least two, such as "both nodes" or "all 3 nodes".
+func All(n int, many string) string {
+	if n == 2 {
+		return "both " + many
+	}
+	return fmt.Sprintf("all %d %s", n, many)
+}
+
 // maxItems is the number of items that List names.
 const maxItems = 8
 

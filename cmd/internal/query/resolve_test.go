@@ -21,6 +21,7 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 	twin[31] ^= 1
 	f.AnswerIDs(cmdtest.ID("recent"), twin, cmdtest.ID("side block"), cmdtest.ID("waits"))
 	f.Answer("getblockcount", 250)
+	f.Answer("getbestblockhash", cmdtest.ID("block250"))
 	f.Answers["getblockhash"] = func(params []json.RawMessage) any { return cmdtest.ID("block" + string(params[0])) }
 	f.Answer("getblock", map[string]any{"tx": []chain.Hash{cmdtest.ID("coinbase")}})
 	f.AnswerFor(t, "getblock", cmdtest.ID("block7"), map[string]any{"tx": []chain.Hash{cmdtest.ID("coinbase7"), cmdtest.ID("old")}})
@@ -47,7 +48,7 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 		}
 	}
 	f.Run(t, "wait", "…"+recent[56:]).Expect(t, cmdutil.ExitUsage, "may be "+recent+" or "+twin.String())
-	f.Run(t, "wait", "…0000").Expect(t, cmdutil.ExitUnknown, "knows no transaction or block with the id …0000")
+	f.Run(t, "tx", "…0000").Expect(t, cmdutil.ExitUnknown, "knows no transaction or block with the id …0000")
 	f.Run(t, "wait", "12").Expect(t, cmdutil.ExitUsage, `"12" is not an id`)
 }
 

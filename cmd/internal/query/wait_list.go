@@ -7,14 +7,21 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
 // RunAll waits until several transactions have the requested depth at the same time. It returns the result for the
 // first one that lacks it, or else for the last one.
 func (w *Waiter) RunAll(ctx context.Context, ids []chain.Hash) (WaitResult, error) {
-	l := listWaiter{waiter: *w, ids: ids}
-	l.waiter.ID = ids[0]
+	return w.runList(ctx, &listWaiter{ids: ids})
+}
+
+func (w *Waiter) runList(ctx context.Context, l *listWaiter) (WaitResult, error) {
+	l.waiter = *w
+	if len(l.ids) > 0 {
+		l.waiter.ID = l.ids[0]
+	}
 	return l.waiter.repeat(ctx, l.query)
 }
 
@@ -25,6 +32,9 @@ type listWaiter struct {
 	ids    []chain.Hash
 	agreed int // number of ids at the start of the list that were agreed at their last query
 	reorgs int // the node's number of reorganisations before these queries
+
+	unresolved int               // number of arguments after ids; the first of them is abbreviated, and matches no id yet
+	search     *cmdutil.IDSearch // resolves them
 }
 
 func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
@@ -37,7 +47,42 @@ func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
 	if err != nil {
 		return WaitResult{}, err
 	}
+	if l.unresolved == 0 {
+		return l.queryAll(ctx, node)
+	}
+	if err := l.search.Retry(ctx, node); err != nil {
+		return WaitResult{}, err
+	}
+	l.ids, l.unresolved = l.search.IDs()
+	if sought, isMissing := l.search.Missing(); isMissing {
+		return l.queryBefore(ctx, node, sought)
+	}
+	return l.queryAll(ctx, node)
+}
+
+// queryBefore returns the result for the first id that is not agreed, which is at the latest the one that is missing.
+func (l *listWaiter) queryBefore(ctx context.Context, node *rpc.Client, sought rpc.ShortID) (WaitResult, error) {
+	if len(l.ids) > 0 {
+		if err := l.forgetOutdated(ctx, node); err != nil {
+			return WaitResult{}, err
+		}
+	}
+	if l.agreed < len(l.ids) {
+		if r, _, err := l.queryUpTo(ctx, node, len(l.ids)); err != nil || r.Result != Agreed {
+			return r, err
+		}
+	}
+	r := l.waiter.newUnseenResult(ctx, node)
+	r.ID = chain.Hash{}
+	r.sought = &sought
+	r.place = l.place()
+	return r, nil
+}
+
+// queryAll requires that no id is missing.
+func (l *listWaiter) queryAll(ctx context.Context, node *rpc.Client) (WaitResult, error) {
 	if len(l.ids) == 1 {
+		l.waiter.ID = l.ids[0]
 		return l.waiter.queryNode(ctx, node)
 	}
 	if err := l.forgetOutdated(ctx, node); err != nil {
@@ -81,7 +126,7 @@ func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (
 		earlier := r.tips
 		l.waiter.ID = l.ids[l.agreed]
 		r, err = l.waiter.resultOf(ctx, node, k, err)
-		r.place = listPlace{number: l.agreed + 1, of: len(l.ids)}
+		r.place = l.place()
 		if err != nil || r.Result != Agreed {
 			return r, false, err
 		}
@@ -93,10 +138,15 @@ func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (
 	return r, isSimultaneous, nil
 }
 
-// listPlace says which of several awaited ids a result is about. It is zero in a wait for one id.
+// place returns that of the first id that is not agreed.
+func (l *listWaiter) place() listPlace {
+	return listPlace{number: l.agreed + 1, of: len(l.ids) + l.unresolved}
+}
+
+// listPlace says which of several awaited ids a result is about.
 type listPlace struct{ number, of int }
 
-func (p listPlace) isInList() bool { return p.of > 0 }
+func (p listPlace) isInList() bool { return p.of > 1 }
 
 // prefix returns the words that precede a text about the id, or "" if there is only one id.
 func (p listPlace) prefix() string {
@@ -108,7 +158,7 @@ func (w *WaitResult) printPlace(out io.Writer) {
 	switch {
 	case !w.place.isInList():
 	case w.Result == Agreed:
-		fmt.Fprintf(out, "  all %d ids have reached the goal; the figures are those of the last\n", w.place.of)
+		fmt.Fprintf(out, "  %s have reached the goal; the figures are those of the last\n", english.All(w.place.of, "ids"))
 	default:
 		fmt.Fprintf(out, "  %s%v\n", w.place.prefix(), w.ID)
 	}

@@ -162,5 +162,5 @@ func (c *condition) undecidedError() error {
 	if c.depth == 0 {
 		return nil
 	}
-	return cmdutil.Unknown(fmt.Errorf("interrupted before all transactions had depth %d on all nodes", c.depth))
+	return cmdutil.Unknown(fmt.Errorf("interrupted before all transactions had depth %d on all nodes that count", c.depth))
 }

@@ -28,18 +28,20 @@ type watchOptions struct {
 func WatchCommand(pay LabPayer) *cobra.Command {
 	o := watchOptions{pay: pay}
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
-		Use: "watch [TXID…]", Short: "Watch the depth of payments converge on all nodes",
+		Use: "watch [TXID…]", Short: "Watch the depth of payments converge across the nodes",
 		Long: "On a terminal, shows a live screen: what is happening, the latest payments with their\n" +
 			"depth on every node, the balances of your nodes, a chart of the depth over time, and\n" +
 			"the chain's branches. Press ? for help, q to quit. Otherwise, and with --lines, prints\n" +
 			"a line for each change of a tip, followed by the depths; with --json, an object for\n" +
 			"each change. If no node is running but a lab is, the command shows that lab.\n\n" +
-			"A depth is ? if unknown, 0 if waiting on that node, and -1 if excluded there by\n" +
-			"a conflicting transaction. Without a TXID, the command follows the latest 24\n" +
-			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +
-			"given by --until. Payments that had this depth at the start are marked, and end the\n" +
-			"command only if there is no other; --only-new ignores earlier payments. Later payments\n" +
-			"count too, so give a TXID if others keep paying. NO_COLOR=1 turns off colours.\n\n" +
+			"A depth is ? if unknown, and -1 if a conflicting transaction excludes the payment on\n" +
+			"that node. 0 means that it is in no block there; that node may not even have received it.\n\n" +
+			query.ShortIDHelp + "\n\n" +
+			"Without a TXID, the command follows the latest 24 payments (1024 with --json), and sums\n" +
+			"up the rest. It ends on Ctrl-C, or at the depth given by --until. Payments that had this\n" +
+			"depth at the start are marked, and end the command only if there is no other; --only-new\n" +
+			"ignores earlier payments. Later payments count too, so give a TXID if others keep paying.\n" +
+			"NO_COLOR=1 turns off colours.\n\n" +
 			query.PayAgainHelp + "\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 a rival has it, as in\n" +
 			"`cairn wait`, 2 the command failed or ended before that, 64 usage error.",
@@ -48,27 +50,35 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 	})
 	cmd.Flags().BoolVar(&o.lines, "lines", false, "print lines, also on a terminal")
 	cmd.Flags().BoolVar(&o.onlyNew, "only-new", false, "without a TXID, ignore the payments that reached the node before this command started")
-	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or a rival has")
+	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes that count, or a rival has")
 	return cmd
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
-	running, err := labToWatch(env)
+	// The notes also accompany JSON, which has no object until all ids are found.
+	search, err := env.NewAwaitedIDs(args, func(note string) { fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, note)) })
 	if err != nil {
 		return err
-	}
-	var ids []chain.Hash
-	for _, arg := range args {
-		id, err := env.ResolveID(arg)
-		if err != nil {
-			return err
-		}
-		ids = append(ids, id)
 	}
 	if o.until < 0 {
 		return cmdutil.Usagef("%w %d: give a depth of 0 or more; 0 never exits", flagname.Wrong("until"), o.until)
 	}
-	until := condition{depth: o.until, named: len(ids) > 0, onlyNew: o.onlyNew && len(ids) == 0}
+	running, err := labToWatch(env)
+	if err != nil {
+		return err
+	}
+	until := condition{depth: o.until, named: len(args) > 0, onlyNew: o.onlyNew && len(args) == 0}
+	err = search.Start(env.Context())
+	if err == nil {
+		err = search.Await(env.Context())
+	}
+	switch {
+	case cmdutil.Interrupted(env.Context()):
+		return until.undecidedError()
+	case err != nil:
+		return err
+	}
+	ids, _ := search.IDs()
 	if o.lines || !onScreen(env) {
 		return reportNode(env, until, ids)
 	}

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -142,7 +143,7 @@ func TestWatchExitsOnConflictingTransaction(t *testing.T) {
 	w.mine(3, "rival", 0)
 	w.watchScript(cmdtest.ID("tx").String()+" --until 3", func() { w.follow("3", 1) }).Expect(t, cmdutil.ExitFailure,
 		"ann -1 (this node)", "  excluded by at least 3 blocks  depths",
-		"not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes",
+		"not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on both nodes",
 		cmdtest.ID("tx").String()+" is excluded by at least 3 blocks on both nodes, but not ruled out yet")
 	w.mine(3, "", 0, 1)
 	w.watchScript(cmdtest.ID("tx").String()+" --until 3").Expect(t, cmdutil.ExitFailure,
@@ -226,5 +227,28 @@ func TestWatchExitsLikeWaitOnWrongCommandLine(t *testing.T) {
 		if watch.Code != wait.Code || watch.Code == cmdutil.ExitFailure {
 			t.Errorf("%q: watch exits with %d, and wait with %d: %s", args, watch.Code, wait.Code, watch.Err)
 		}
+	}
+}
+
+func TestWatchHelpSaysWhichNodesCountAndWhatZeroMeans(t *testing.T) {
+	cmd := WatchCommand(nil)
+	help := strings.Join(strings.Fields(cmd.Short+" "+cmd.Long+cmd.Flags().FlagUsages()+helpText), " ")
+	if strings.Count(help, "all nodes") != strings.Count(help, "all nodes that count") {
+		t.Error(help)
+	}
+	expectTexts(t, help, "may not even have received it")
+}
+
+func TestWatchForMissingShortIDEndsOnInterrupt(t *testing.T) {
+	for flags, code := range map[string]int{"--lines": cmdutil.ExitOK, "--until=1": cmdutil.ExitUnknown} {
+		ctx, interrupt := context.WithCancel(t.Context())
+		f := cmdtest.NewFakeNode(t)
+		f.AnswerIDs()
+		f.Answers["getbestblockhash"] = func([]json.RawMessage) any {
+			interrupt()
+			return cmdtest.HangUp
+		}
+		cmdtest.RunContext(t, ctx, "--data-dir", f.Dir, "watch", "deadbeef", flags).Expect(t, code, "looking for deadbeef")
+		interrupt()
 	}
 }
