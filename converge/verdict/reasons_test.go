@@ -99,8 +99,8 @@ func TestFormatNeededRoundsLargeNumbersDown(t *testing.T) {
 
 func TestNoteNamesNoRivalOfPaymentThatNeedsStaleReward(t *testing.T) {
 	for depths, want := range map[string]string{
-		"-6 -6": "ruled out: the block that excludes it is at least 6 deep on all 2 nodes",
-		"-6 3": "not ruled out yet: the block that excludes it is 6 deep on this node, and must be 6 deep on all 2 nodes; " +
+		"-6 -6": "ruled out: the block that excludes it is at least 6 deep on both nodes",
+		"-6 3": "not ruled out yet: the block that excludes it is 6 deep on this node, and must be 6 deep on both nodes; " +
 			"b lacks that block in its chain",
 	} {
 		f := parse(depths, Basis{})

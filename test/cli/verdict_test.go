@@ -79,7 +79,7 @@ func TestVerdictRulesOutOnlyWhatAllNodesExclude(t *testing.T) {
 
 	payer.run("peers", "on")
 	payer.expect("wait "+paid, exitOK, "% at depth 8, against")
-	payer.expect("wait "+canceled, exitFailure, "ruled out: its rival is at least 6 deep on all 2 nodes")
+	payer.expect("wait "+canceled, exitFailure, "ruled out: its rival is at least 6 deep on both nodes")
 	payer.expect("wallet history", exitOK, "!may pay twice", "!unknown")
 	payer.expect("wallet balance", exitOK, "can be spent now", "!warning")
 }

@@ -345,7 +345,7 @@ func (v *proofVerdict) print(out io.Writer) {
 	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", genesis, workWords(v.Work))
 	for _, r := range v.Risk {
 		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",
-			FormatChance(r.Adversary), FormatChance(r.Probability))
+			FormatChance(r.Adversary), roughChance(r.Probability))
 	}
 	fmt.Fprintf(out, "assuming that %s, and that %s\n", v.Assumes[0], v.Assumes[1])
 }

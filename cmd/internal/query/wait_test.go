@@ -89,8 +89,8 @@ func TestWaitSaysRuledOutOnlyIfTxDoes(t *testing.T) {
 		{"-1 -1", "--confirmations 1", "excluded by at least 1 block on both nodes, after", notYet + "1 deep on this node, and must be 6"},
 		{"-2 -1", "--confirmations 0", "excluded by at least 1 block on both nodes, after", notYet + "2 deep"},
 		{"-7 3", "--nodes 1", "excluded by at least 6 blocks on 1 of 2 nodes, after", notYet + "7 deep"},
-		{"-6 -6", "--confirmations 1", "ruled out after", "\n  ruled out: its rival is at least 6 deep on all 2 nodes"},
-		{"-6 -6", "", "ruled out after", "\n  ruled out: its rival is at least 6 deep on all 2 nodes"},
+		{"-6 -6", "--confirmations 1", "ruled out after", "\n  ruled out: its rival is at least 6 deep on both nodes"},
+		{"-6 -6", "", "ruled out after", "\n  ruled out: its rival is at least 6 deep on both nodes"},
 	} {
 		f := cmdtest.NewFakeNode(t)
 		f.AnswerDepths(c.depths)
@@ -123,7 +123,7 @@ func TestWaitFailsOnConflictingTransaction(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("0 0", "-1 0", "-6 0", "-6 -6")
 	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitFailure,
-		"not ruled out yet", "at least 6 deep on all 2 nodes", `rival\x1b[2J, which spends`)
+		"not ruled out yet", "at least 6 deep on both nodes", `rival\x1b[2J, which spends`)
 	f.AnswerDepths("1 0")
 	f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown)
 	f = cmdtest.NewFakeNode(t) // a query that the last command abandoned may still reach the old one

@@ -206,13 +206,10 @@ func narrateAgreement(s *scene, t *timeline, heard []int, note string) headline 
 		}
 	}
 	note = strings.TrimSpace(note + " " + distantNote(distant))
-	switch {
-	case agreeing < all:
+	if agreeing < all {
 		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", agreeing, all, formatHeight(low)), note, strongStyle}
-	case all == 2:
-		return headline{fmt.Sprintf("Both nodes agree up to block %s.", formatHeight(low)), note, goodStyle}
 	}
-	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", all, formatHeight(low)), note, goodStyle}
+	return headline{fmt.Sprintf("%s agree up to block %s.", capitalise(english.All(all, "nodes")), formatHeight(low)), note, goodStyle}
 }
 
 func distantNote(nodes []sceneNode) string {

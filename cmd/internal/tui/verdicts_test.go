@@ -58,7 +58,7 @@ var situations = map[string]situation{
 		w.mine(9, "tx", 0, 1)
 	}},
 	"shallow rival": {peers: "ben", outcome: verdict.NotYet, doubt: "not ruled out yet: its rival is 2 deep", play: mineRival(2)},
-	"ruled out":     {peers: "ben", outcome: verdict.RuledOut, doubt: "its rival is at least 6 deep on all 2 nodes", play: mineRival(6)},
+	"ruled out":     {peers: "ben", outcome: verdict.RuledOut, doubt: "its rival is at least 6 deep on both nodes", play: mineRival(6)},
 	"final": {
 		peers: "ben", play: mineOnAll(6), outcome: verdict.Final, doubt: "no amount of mining can undo it",
 		amend: func(info *rpc.ConvergenceInfo) { info.Basis.Final, info.Final = true, new(true) },
