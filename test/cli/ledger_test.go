@@ -47,6 +47,7 @@ type ledgerPlace struct {
 type ledgerNode struct {
 	tip           *ledgerBlock
 	readAt        time.Time
+	payments      int // number of payments in the ledger at readAt
 	waiting       []*ledgerTx
 	hasHad        map[*ledgerTx]bool // what has ever waited on it or been on its best chain
 	isCut, isDown bool
@@ -57,6 +58,7 @@ type ledgerReorg struct {
 	nodes          []string
 	from, root, to *ledgerBlock
 	after          time.Time // when the first of the nodes was last seen at its old tip
+	payments       int       // number of payments in the ledger at that time
 }
 
 func (r *ledgerReorg) undone() int { return r.from.height - r.root.height }
@@ -134,9 +136,10 @@ func (l *ledger) setTip(name string, tip *ledgerBlock, at time.Time) {
 	case same >= 0:
 		l.reorgs[same].nodes = append(l.reorgs[same].nodes, name)
 	default:
-		l.reorgs = append(l.reorgs, &ledgerReorg{[]string{name}, n.tip, n.tip.lastSharedWith(tip), tip, n.readAt})
+		l.reorgs = append(l.reorgs, &ledgerReorg{[]string{name}, n.tip, n.tip.lastSharedWith(tip), tip, n.readAt, n.payments})
 	}
 	n.tip, n.readAt = tip, at
+	n.payments = len(l.payments)
 }
 
 // recordCut records that a node is cut off from all others, or no longer is.

@@ -75,7 +75,7 @@ var (
 		{largeScreen, `[■·]+ \d+`, "? unknown", "false row"},
 		{largeScreen, `not heard by \w+`, "last heard 5 s ago", "wrong mark"},
 		{largeScreen, `┊ on`, "┊ last seen by", "wrong mark"},
-		{largeScreen, `block \d+ +since then, on`, "seen by", "missing sums"},
+		{largeScreen, `at block \d+ \+ changes on`, "seen by", "missing sums"},
 		{largeScreen, `= +[\d,.]+`, "", "missing terms"},
 		{largeScreen, `on both sides\.`, "on both sides, for 7 blocks.", "unchecked number"},
 		{smallScreen, `(?m)^.home → cat .*\n`, "", "missing rival"},

@@ -19,7 +19,7 @@ const (
 
 var (
 	separatorPattern = regexp.MustCompile(`[┊≠]`)
-	basePattern      = regexp.MustCompile(`^ BALANCES +block ([\d,]+) +since then`)
+	basePattern      = regexp.MustCompile(`^ BALANCES +at block ([\d,]+) \+ changes`)
 	oldColumnPattern = regexp.MustCompile(`last (seen|saw)|old: `)
 	heightPattern    = regexp.MustCompile(`at block ([\d,]+)`)
 	morePattern      = regexp.MustCompile(`^ and (\d+) more`)

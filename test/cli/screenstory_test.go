@@ -12,8 +12,14 @@ import (
 	"time"
 )
 
-// newsTime is the age up to which a reorganisation must be told. The screen promises 45 s.
-const newsTime = 44 * time.Second
+// newsTime returns the age up to which a reorganisation must be told. The screen promises 45 s, or 10 s if a payment
+// has followed.
+func (c *screenCheck) newsTime(r *ledgerReorg) time.Duration {
+	if len(c.payments) > r.payments {
+		return 9 * time.Second
+	}
+	return 44 * time.Second
+}
 
 var (
 	storyPattern     = regexp.MustCompile(` won, | lost |is undone`)
@@ -35,7 +41,7 @@ func (c *screenCheck) checkStory() *ledgerReorg {
 		return nil
 	}
 	for _, r := range c.reorgs {
-		switch isNews := c.isWhole() && c.at.Sub(r.after) < newsTime; {
+		switch isNews := c.isWhole() && c.at.Sub(r.after) < c.newsTime(r); {
 		case !isNews || c.importance(r) <= c.importance(told):
 		case told == nil:
 			c.fault("missing story: %s has given up %d blocks", r.nodes, r.undone())

@@ -28,7 +28,19 @@ const (
 // choice is what the user has asked of the screen.
 type choice struct {
 	selected chain.Hash // the payment that the chart must show; zero leaves that to paymentToFollow
-	paidAt   time.Time  // when the user last pressed a key that pays; zero if never
+	pressed  keyPress
+}
+
+// keyPress is the user's last press of a key that pays. It is zero if there has been none.
+type keyPress struct {
+	at          time.Time
+	spendsTwice bool
+}
+
+// mayHaveMade reports whether a payment may be the key's. The payment of an earlier key, or the first one of a lab, can
+// also arrive after the press.
+func (k keyPress) mayHaveMade(p *payment) bool {
+	return !p.seen.Before(k.at) && k.spendsTwice == (len(p.rivals) > 0)
 }
 
 // paymentToFollow returns the payment that the chart shows next, given the one that it has shown so far, which may be
@@ -87,12 +99,12 @@ func (p *payment) updateSettled(decided bool, height uint64, now time.Time) {
 func (l *paymentList) choose(c choice, now time.Time) *payment {
 	shown := l.shown()
 	selected := slices.IndexFunc(shown, func(p *payment) bool { return p.id == c.selected })
-	paid := slices.IndexFunc(shown, func(p *payment) bool { return !p.seen.Before(c.paidAt) })
+	paid := slices.IndexFunc(shown, c.pressed.mayHaveMade)
 	switch {
 	case selected >= 0:
 		l.current = shown[selected]
-	case paid >= 0 && c.paidAt.After(l.paidAt):
-		l.current, l.paidAt = shown[paid], c.paidAt
+	case paid >= 0 && c.pressed.at.After(l.paidAt):
+		l.current, l.paidAt = shown[paid], c.pressed.at
 		l.current.byKey = true
 	default:
 		l.current = paymentToFollow(l.current, shown, now)

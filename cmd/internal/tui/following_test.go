@@ -169,7 +169,7 @@ func TestFollowingGivesUpOverduePayment(t *testing.T) {
 func TestFollowingTakesPaymentOfKeyDuringDoubleSpend(t *testing.T) {
 	w := story(t, true, 3, split)
 	s := w.screen(80, 24)
-	s.paidAt = w.now
+	s.pressed.at = w.now
 	w.pay("by key", "node1", "node2", "third coin", 1, 0, 1)
 	for range 2 {
 		s.poll()
@@ -194,4 +194,21 @@ func TestKnowledgeNeedsNoCallForEachPayment(t *testing.T) {
 			t.Errorf("%d calls after %d blocks", n, blocks)
 		}
 	}
+}
+
+func TestFollowingTakesDoubleSpendOfKeyInsteadOfLatePayment(t *testing.T) {
+	w := newWorld(t, true, "node1", "node2", "node3")
+	w.follow("g", 0, 1, 2)
+	w.poll()
+	s := w.screen(80, 24)
+	press(s, "d")
+	s.pressed.at = w.now
+	w.pay("automatic", "node1", "node2", "first coin", 1, 0, 1)
+	s.poll()
+	w.cut(2)
+	w.pay("near", "node1", "node2", "second coin", 9, 0, 1)
+	s.poll()
+	w.pay("far", "node1", "node3", "second coin", 9, 2)
+	s.poll()
+	expectTexts(t, s.text(), "DEPTH of node1 → node3, 9 CRN same coin as")
 }

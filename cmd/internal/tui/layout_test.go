@@ -63,8 +63,9 @@ func TestLayoutPrefersNodesToSettledPayments(t *testing.T) {
 }
 
 func TestLayoutKeepsPaymentsOfStoryAndReachesSettledOnes(t *testing.T) {
-	w := story(t, true, 3, healed)
-	w.payAndSettle(4, 0, 1, 2)
+	w := story(t, true, 3, split)
+	w.payAndSettle(4, 0, 1)
+	w.heal()
 	s := w.screen(80, 24)
 	for _, key := range []string{"home", "down", "end"} {
 		press(s, key)

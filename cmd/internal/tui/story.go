@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"cairn/chain"
 )
@@ -15,20 +16,38 @@ import (
 func (o *observer) addToldReorg(ctx context.Context, s *scene) {
 	o.forgetLosses(s)
 	o.finality.record(s)
-	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
+	current := slices.DeleteFunc(slices.Clone(s.Reorgs), func(r reorg) bool { return o.isOldNews(s, &r) })
+	if len(current) == 0 || len(s.Sides) > 1 {
 		return
 	}
-	for i := range s.Reorgs {
-		if r := &s.Reorgs[i]; len(r.Excluded) > 0 { // its losses may decide whether it is told
+	for i := range current {
+		if r := &current[i]; len(r.Excluded) > 0 { // its losses may decide whether it is told
 			o.addLosses(ctx, s, r)
 		}
 	}
-	s.Told = new(o.withWholeBranches(s, reorgToTell(s.Reorgs)))
+	s.Told = new(o.withWholeBranches(s, reorgToTell(current)))
 	s.Told.Cause = o.finality.causeOf(s.Told, o.timeline)
 	o.addLosses(ctx, s, s.Told)
 	if s.Told.isNotable() {
 		s.Reorg = s.Told
 	}
+}
+
+const (
+	readingTime = 10 * time.Second // how long a reorganisation stays in the headline, whatever follows it
+	backlogTime = 2 * time.Second  // how long after a reorganisation the payments of the other side may still arrive
+)
+
+// isOldNews reports whether a reorganisation makes way for a later event: a payment that the chart now shows, or a node
+// that has fallen silent. The page keeps it for the whole reorgLifetime.
+func (o *observer) isOldNews(s *scene, r *reorg) bool {
+	if s.At.Sub(r.At) < readingTime {
+		return false
+	}
+	if p := o.payments.current; p != nil && p.seen.Sub(r.At) > backlogTime {
+		return true
+	}
+	return slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && o.timeline.silentAt[n.Key].After(r.At) })
 }
 
 // reorgToTell chooses among the notable reorganisations that no later one supersedes: it prefers those that have lost

@@ -45,20 +45,23 @@ func (s *scene) sumTable(rows []walletRow, since uint64, detail sumDetail) []str
 		lines = append(lines, termsOf(r.sides[0].Sum).start)
 	}
 	start := widest(lines)
-	lines[0] = left(heading("BALANCES", false), 1+name) + " " + right(lines[0], start)
+	lines[0] = heading("BALANCES", false) + " at " + lines[0] + " + changes on "
 	for i, r := range rows {
 		lines[i+1] = " " + left(r.name, name) + " " + right(lines[i+1], start)
 	}
-	intro := "since then, on "
 	for side := range s.Balances {
 		cells := sumCells(rows, side, detail)
-		title := intro + strongStyle.paint(s.label(s.Balances[side].Nodes, max(cellWidth, widest(cells)-len(intro))))
-		cell := max(widest(cells), columns(title))
-		lines[0] += plainSeparator(side) + left(title, cell)
 		for i, r := range rows {
-			lines[i+1] += r.separator(side, rounded) + left(cells[i], cell)
+			lines[i+1] += r.separator(side, rounded) + cells[i]
 		}
-		intro = "on "
+		if side > 0 {
+			lines[0] += plainSeparator(side) + "on "
+		}
+		lines[0] += strongStyle.paint(s.label(s.Balances[side].Nodes, max(cellWidth, widest(lines[1:])-columns(lines[0]))))
+		width := widest(lines)
+		for i := range lines {
+			lines[i] = left(lines[i], width)
+		}
 	}
 	return lines
 }

@@ -155,7 +155,7 @@ func TestUnheardNodeThatHasStoppedLeavesSumsOfStory(t *testing.T) {
 	w.nodes[2].Answer("gettimeline", cmdtest.HangUp)
 	w.mine(1, "", 1, 0)
 	w.poll()
-	expectTexts(t, w.screen(130, 45).text(), "work won", "cat last heard", "BALANCES block 2 ")
+	expectTexts(t, w.screen(130, 45).text(), "work won", "cat last heard", "BALANCES at block 2 ")
 }
 
 // home has replaced a payment that ben has confirmed. A new screen may get ben's first answer only at its second poll.
