@@ -263,3 +263,29 @@ func TestFarewellOfDismissedStuckNodeDelaysNoWait(t *testing.T) {
 		v.confirmOnAll(hub)
 	})
 }
+
+func TestFarewellOnInvalidatedBranchKeepsItsCause(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		miner, shop := v.pair()
+		ids := miner.generate(2)
+		v.within(15*time.Second, "the shop follows the miner", sameTip(miner, shop))
+		shop.invalidate(ids[1])
+		miner.generate(9)
+		time.Sleep(5 * time.Second) // the shop refuses the headers
+		v.stop(miner)
+		time.Sleep(5 * time.Second)
+
+		cause := shop.causeAtTimeout(ids[0])
+		if cause.Code != stall.Invalidated || cause.Commands[0] != "cairn rpc reconsiderblock "+ids[1].String() {
+			t.Errorf("%+v", cause)
+		}
+		if o := shop.opinionOf(miner); o == nil || o.Why != "unfetched" {
+			t.Errorf("the miner no longer counts: %+v", o)
+		}
+		shop.reconsider(ids[1])
+		if cause := shop.causeAtTimeout(ids[0]); cause.Variant != stall.NoSource {
+			t.Errorf("after reconsiderblock: %+v", cause)
+		}
+	})
+}

@@ -50,10 +50,11 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 		t := c.Trouble[id]
 		t.UserBans = stall.NewUserBans(net.UserBansOn(m.Peer, m.Addrs))
 		t.Relayed = m.Relayed && a.connected // without a peer, the last claim may be recent, but no further one can arrive
+		t.Invalid = cmp.Or(t.Invalid, describeInvalid(m.Invalid))
 		if m.Reason.IsNoted() {
 			t.Fork = &stall.Fork{Undone: c.Height - min(m.Fork.SharedHeight, c.Height), Exact: m.Fork.Exact, Rejected: m.Fork.Rejected}
 		}
-		if t.Ban != "" || t.Relayed || t.Fork != nil {
+		if t.Ban != "" || t.Relayed || t.Fork != nil || t.Invalid != nil {
 			c.Trouble[id] = t
 		}
 	}

@@ -45,6 +45,16 @@ func (c *Census) reasonOfFarewell(r *Record) Reason {
 	return Unfetched
 }
 
+// rejectedBlockOf returns Record.Rejected for a node that says goodbye. It cannot be found later, because this node
+// stores no headers that build on such a block. It explains a wait, but does not change who counts: other nodes may
+// still adopt that branch.
+func (c *Census) rejectedBlockOf(p node.Peer) chain.Hash {
+	if bad := c.chain.InvalidBranchOf(p); bad != nil {
+		return bad.ID
+	}
+	return chain.Hash{}
+}
+
 // noteWork keeps a claim that states its work, for workOf.
 func (r *Record) noteWork(t *node.TipClaim) {
 	if !t.IsFarewell() {

@@ -123,6 +123,20 @@ func TestFarewellCountsOnlyWhileItsChainCanWin(t *testing.T) {
 	}
 }
 
+func TestFarewellKeepsTheBlockThatThisNodeRejected(t *testing.T) {
+	bad := &node.InvalidBlock{ID: chain.Hash{7}}
+	for _, want := range []*node.InvalidBlock{nil, bad} {
+		c := newFarewellCase()
+		c.rejected = want
+		c.sayGoodbye()
+		o := c.restarted(t, 0)
+		o.rejected = bad
+		if m := o.member("ann"); m.Reason != Unfetched || m.Invalid != want {
+			t.Errorf("want %v: %+v", want, m)
+		}
+	}
+}
+
 func TestUpdateEstimatesNoWorkThatAClaimStates(t *testing.T) {
 	o := newObserver("self")
 	o.hear("ann", 1)

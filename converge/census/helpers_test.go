@@ -18,7 +18,8 @@ type observer struct {
 	height uint64
 	claims map[node.Peer]node.Claim
 
-	postponed chain.Hash // a block from the future that the node holds
+	postponed chain.Hash         // a block from the future that the node holds
+	rejected  *node.InvalidBlock // on the branch of every other node
 }
 
 func newObserver(self node.Peer) *observer {
@@ -47,6 +48,15 @@ func (o *observer) Ancestor(_ chain.Hash, height uint64) (chain.Hash, bool) {
 }
 
 func (o *observer) CanWeigh(id chain.Hash) bool { return id == o.postponed }
+
+func (o *observer) FirstInvalid(id chain.Hash) *node.InvalidBlock {
+	if o.rejected == nil || o.rejected.ID != id {
+		return nil
+	}
+	return o.rejected
+}
+
+func (o *observer) InvalidBranchOf(node.Peer) *node.InvalidBlock { return o.rejected }
 
 func (o *observer) Claims() (list []node.Claim) {
 	for _, c := range o.claims {

@@ -35,6 +35,9 @@ type Record struct {
 	Resumed chain.Time `json:"resumed,omitempty"`
 	Told    bool       `json:"told,omitempty"` // whether Resumed is from a report, and so may be a lie
 
+	// the first block of its branch that this node rejected at its last farewell; zero if none was known
+	Rejected chain.Hash `json:"rejected,omitzero"`
+
 	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
 	Rejoin uint64 `json:"rejoin,omitempty"`
 	// for a local node that is dismissed; nil if a version before 0.11.0 has saved the record

@@ -45,6 +45,9 @@ func (f Facts) unfetchedChain(away group) *Cause {
 	if len(g) == 0 {
 		return nil
 	}
+	if c := f.rejectedBranch(g); c != nil { // it would not help to fetch those blocks
+		return c
+	}
 	return newCause(PeerAway, "%s %s stopped with a better chain, whose blocks this node lacks: "+
 		"start or connect a node that has them, and check with %s; "+lastResort, g, g.verb("has", "have"), listPeers, f.dismiss(g)).as(NoSource)
 }

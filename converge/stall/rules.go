@@ -19,11 +19,18 @@ func (f Facts) rejectedBranch(apart group) *Cause {
 	}
 	bad := f.Trouble[g[0].ID].Invalid
 	g = g.where(func(p Peer) bool { return f.Trouble[p.ID].Invalid.Block == bad.Block })
+	reconsider := command("cairn rpc reconsiderblock " + bad.Block.String())
 	follow := g.verb("follows", "follow")
+	if g[0].Unfetched {
+		follow = g.verb("has", "have") + " stopped on"
+	}
 	switch {
+	case bad.ByUser && g[0].Unfetched:
+		return newCause(Invalidated, "%s %s a branch whose block %d was invalidated on this node: accept it again with %s; "+lastResort,
+			g, follow, bad.Height, reconsider, f.dismiss(g))
 	case bad.ByUser:
 		return newCause(Invalidated, "%s %s a branch whose block %d was invalidated on this node: accept it again with %s",
-			g, follow, bad.Height, command("cairn rpc reconsiderblock "+bad.Block.String()))
+			g, follow, bad.Height, reconsider)
 	case bad.Rule == "": // the node has dropped the block's body, so it cannot check it again
 		alternative := f.dismiss(g).String() // not among the commands, because it would fail on the stopped node
 		return newCause(OtherRules, "%s %s a branch whose %s: if this node's program has changed since, delete its chain with %s; "+

@@ -196,6 +196,10 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 	const ignore = "cairn peers dismiss ben" // a branch that this node rejects can undo nothing
 	stuck := has("ben", Trouble{Lag: 15})
 	rejected := func(b Invalid) change { return has("ben", Trouble{Invalid: &b}) }
+	stopsAhead := func(w *world) {
+		vanishes("ben")(w)
+		w.peer("ben").Unfetched = true
+	}
 	checkCauses(t, []causeCase{
 		{"stuck", []change{stuck}, PeerStuck, "ben has not followed this node's chain for 15 s", dismiss},
 		{"heavier", []change{has("ben", Trouble{Lag: 104, Heavier: true})}, CatchingUp, "has not received its blocks for 104 s", ""},
@@ -214,6 +218,13 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 			OtherRules, "if this node is right, run `" + ignore + "`", reset,
 		},
 		{"own chain breaks a rule", []change{stuck, storedBadly}, StoredChain, "block 3 breaks a rule of this node (pays 51)", reset},
+		{
+			"stopped on an invalidated branch",
+			[]change{rejected(Invalid{Height: 7, ByUser: true}), stopsAhead},
+			Invalidated, "ben has stopped on a branch whose block 7", "cairn rpc reconsiderblock " + zeroID + "; " + ignore,
+		},
+		{"stopped on an invalid branch", []change{rejected(Invalid{Rule: "pays 51"}), stopsAhead}, OtherRules, "ben has stopped on", ignore},
+		{"stopped on a valid branch", []change{stopsAhead}, PeerAway, "ben has stopped with a better chain", dismiss},
 		{"invalidated", []change{rejected(Invalid{Height: 7, ByUser: true})}, Invalidated, "block 7", "cairn rpc reconsiderblock " + zeroID},
 	})
 }
