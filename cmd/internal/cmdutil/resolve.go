@@ -38,15 +38,11 @@ func (env *Env) ResolveIDs(args []string) ([]chain.Hash, error) {
 	if err := s.Start(env.Context()); err != nil {
 		return nil, err
 	}
-	if ids, rest := s.IDs(); rest == 0 {
-		return ids, nil
+	if err := s.whyMissing(); err != nil {
+		return nil, err
 	}
-	short, _ := s.Missing()
-	node, err := env.Target().Dial()
-	if err != nil {
-		return nil, Unknown(err)
-	}
-	return nil, env.UnknownID(node, short, DescribeNoMatch(short))
+	ids, _ := s.IDs()
+	return ids, nil
 }
 
 // DescribeNoMatch returns the message for an abbreviated id that matches none.

@@ -116,6 +116,19 @@ func (s *IDSearch) String() string {
 	return strings.Join(words, " ")
 }
 
+// whyMissing returns the error for the first argument that matches no id, or nil if there is none.
+func (s *IDSearch) whyMissing() error {
+	short, isMissing := s.Missing()
+	if !isMissing {
+		return nil
+	}
+	node, err := s.env.Target().Dial()
+	if err != nil {
+		return Unknown(err)
+	}
+	return s.env.UnknownID(node, short, DescribeNoMatch(short))
+}
+
 func (s *IDSearch) missing() []*idArgument {
 	return slices.DeleteFunc(slices.Clone(s.args), func(a *idArgument) bool { return !a.isMissing() })
 }
@@ -169,6 +182,9 @@ func (s *IDSearch) Retry(ctx context.Context, node *rpc.Client) error {
 
 // Await retries a started search until no id is missing, or ctx ends. It outlasts a restart of the node.
 func (s *IDSearch) Await(ctx context.Context) error {
+	if why := s.whyMissing(); why != nil && ctx.Err() == nil {
+		s.note("still waiting, because " + why.Error())
+	}
 	for len(s.missing()) > 0 {
 		if !Sleep(ctx, retryEvery) {
 			return ctx.Err()

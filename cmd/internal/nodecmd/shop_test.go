@@ -154,7 +154,7 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 	(<-done).Expect(t, cmdutil.ExitOK, "received 5 CRN in 2 payments")
 	s.run(0, "", "mine", "reorg", "6", "--double-spend", second)
 	s.timesOut("still missing", "ben", "5")
-	s.run(cmdutil.ExitUnknown, "knows no transaction or block", "wait", "beef")
+	s.run(cmdutil.ExitUsage, "eight digits", "wait", "beef")
 	s.run(cmdutil.ExitUsage, "nor is it one of the names", "wait", "bne", "5")
 }
 

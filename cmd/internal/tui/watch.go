@@ -55,8 +55,9 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
-	// The notes also accompany JSON, which has no object until all ids are found.
-	search, err := env.NewAwaitedIDs(args, func(note string) { fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, note)) })
+	search, err := env.NewAwaitedIDs(args, func(note string) { // also with --json, which prints nothing until all ids are found
+		fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, cmdutil.Printable(note)))
+	})
 	if err != nil {
 		return err
 	}
