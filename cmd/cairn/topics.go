@@ -36,7 +36,7 @@ var topics = []topic{
 	{name: "backup", summary: "Back up a wallet, and use the backup", page: "recovery.md", section: "Back up a wallet"},
 	{name: "recovery", summary: "Create, restore or rescue a wallet", page: "recovery.md"},
 	{name: "wallet-limits", summary: "States of payments, and rules for coins, fees and addresses", page: "wallet-limits.md"},
-	{name: "mining", summary: "Mine faster or slower, to another wallet, or with Stratum", page: "mining.md"},
+	{name: "mining", summary: "Run a miner, see which blocks count, and set its speed", page: "mining.md"},
 	{name: "operating", summary: "A node's health, peers and metrics", page: "operating.md"},
 	{name: "maintenance", summary: "Back up, repair or move a chain", page: "maintenance.md"},
 	{name: "who-counts", summary: "The nodes that a wait needs", page: "who-counts.md"},

@@ -5,9 +5,11 @@ package cli_test
 import (
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/dirlock"
 	"cairn/rpc"
 	"cairn/test/testenv"
 	"cairn/test/testproc"
@@ -37,7 +39,10 @@ var guides = []struct {
 
 	{page: "wallet.md", alone: true},
 	{page: "recovery.md", alone: true},
-	{page: "mining.md", alone: true, pauses: pauses{"cairn node restart --stratum": freePortFor("29423")}},
+	{page: "mining.md", alone: true, pauses: pauses{
+		"cairn node list":              killHome,
+		"cairn node restart --stratum": freePortFor("29423"),
+	}},
 	{page: "operating.md", alone: true, pauses: pauses{
 		"cairn node restart --metrics": freePortFor("9100"),
 		"curl":                         func(r *reader) { testenv.Program(r, "curl") },
@@ -49,6 +54,17 @@ var (
 	stopReadmeNodes = typing("cairn node stop --all")
 	matureReward    = typing("cairn mine generate 3")
 )
+
+// killHome ends the default node without a shutdown.
+func killHome(r *reader) {
+	dir := r.path(".cairn", "dev")
+	pid, isRunning := dirlock.Holder(dir)
+	if !isRunning || pid == 0 {
+		r.Fatal("home does not run")
+	}
+	r.must(syscall.Kill(pid, syscall.SIGKILL))
+	r.until("home has ended", func() bool { _, held := dirlock.Holder(dir); return !held })
+}
 
 // leaveDev drops the typist's copy of dev, which would conflict with a network that the page selects.
 func leaveDev(r *reader) { r.unset("CAIRN_NETWORK_FILE") }
