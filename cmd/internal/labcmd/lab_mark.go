@@ -79,8 +79,8 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
 		return err
 	}
-	students, kept := list.MergeRows(rows, place)
-	if err := list.Save(env.Err, kept); err != nil {
+	students, report := list.MergeRows(rows, place)
+	if err := list.Save(env.Err, report); err != nil {
 		return err
 	}
 	files := classpage.Files{List: filepath.Base(target)}
@@ -180,7 +180,7 @@ func studentLine(s *marks.Student, list string) []any {
 		switch r := &s.Rows[i]; {
 		case r.Result == exercise.Solved && r.Exercise != marks.Lesson:
 			solved = append(solved, r.Exercise)
-		case r.Result == exercise.NotSolved && r == s.Best(r.Exercise):
+		case r.Result == exercise.NotSolved && s.Counts(r):
 			notes = append(notes, r.Exercise+": "+r.Reason())
 		}
 	}
@@ -208,6 +208,19 @@ func onlySavedNote(s *marks.Student, list string) []string {
 	return []string{"only in " + list + ": " + strings.Join(slices.Compact(saved), " ")}
 }
 
+// countResults returns the number of rows with each result, among those that count.
+func countResults(students []*marks.Student) map[exercise.Outcome]int {
+	count := map[exercise.Outcome]int{}
+	for _, s := range students {
+		for i := range s.Rows {
+			if r := &s.Rows[i]; s.Counts(r) {
+				count[r.Result]++
+			}
+		}
+	}
+	return count
+}
+
 func writeMarks(w io.Writer, students []*marks.Student, list string) {
 	t := cmdutil.Table{{"STUDENT", "RIGHT ANSWERS", "CHAPTERS", "SOLVED", "NOTES"}}
 	for _, s := range marks.ByName(students) {
@@ -215,9 +228,8 @@ func writeMarks(w io.Writer, students []*marks.Student, list string) {
 	}
 	t.Print(w, "")
 	rows := marks.RowsOf(students)
-	count, copies := map[exercise.Outcome]int{}, 0
+	count, copies := countResults(students), 0
 	for _, r := range rows {
-		count[r.Result]++
 		if r.SameAs != "" {
 			copies++
 		}

@@ -22,7 +22,7 @@ import (
 	"cairn/test/testfile"
 )
 
-var markSeeds = flag.String("mark-seeds", "1..3", "the `seeds` of TestLabMarkOutputsAgreeAfterEveryStep")
+var markSeeds = flag.String("mark-seeds", "1..3", "the `seeds` of the random tests of lab mark")
 
 // version is what a student has done when she hands in.
 type version struct {
@@ -159,18 +159,22 @@ type markedClass struct {
 // After each hand-in, each overwritten, renamed or deleted file, and each edit of a table, all four outputs must show
 // the same students with the same marks.
 func TestLabMarkOutputsAgreeAfterEveryStep(t *testing.T) {
+	eachMarkSeed(t, func(t *testing.T, seed uint64) {
+		c := newMarkedClass(t, seed)
+		for range 45 {
+			c.step()
+			c.check(c.drawPlace())
+		}
+	})
+}
+
+func eachMarkSeed(t *testing.T, test func(t *testing.T, seed uint64)) {
 	first, last, err := cmdutil.SeedRange(*markSeeds)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for seed := first; seed <= last; seed++ {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			c := newMarkedClass(t, seed)
-			for range 45 {
-				c.step()
-				c.check(c.drawPlace())
-			}
-		})
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, seed) })
 	}
 }
 
@@ -210,7 +214,7 @@ func (c *markedClass) drawPath(p *pupil) string {
 }
 
 func (c *markedClass) handIn(p *pupil) {
-	path, v := c.drawPath(p), c.drawVersion(p.typed)
+	path, v := c.drawPath(p), drawVersion(c.random, p.typed)
 	c.Log("save", path, v)
 	testfile.Write(c.T, path, v.file(c.T, p.typed, p.number))
 	p.handedIn = append(p.handedIn, v)
@@ -252,13 +256,13 @@ func (c *markedClass) replaceUnreadable(p *pupil) {
 }
 
 // drawVersion returns earlier or further work of a student. Sometimes she has answered the questions again.
-func (c *markedClass) drawVersion(name string) version {
-	v := version{isSafe: c.random.IntN(2) == 0}
-	answersAgain := c.random.IntN(5) == 0
-	for i := range []int{1, 3, 6, 8, 8}[c.random.IntN(5)] {
+func drawVersion(random *rand.Rand, name string) version {
+	v := version{isSafe: random.IntN(2) == 0}
+	answersAgain := random.IntN(5) == 0
+	for i := range []int{1, 3, 6, 8, 8}[random.IntN(5)] {
 		right := (i+int(name[0]))%3 > 0
 		if answersAgain {
-			right = c.random.IntN(2) == 0
+			right = random.IntN(2) == 0
 		}
 		v.answers = append(v.answers, right)
 	}
@@ -267,24 +271,35 @@ func (c *markedClass) drawVersion(name string) version {
 
 // editTable lets the teacher edit each row of a table. She deletes the rows that she has emptied.
 func (c *markedClass) editTable(name string, edit func(tableRow)) {
-	header, _, _ := strings.Cut(testfile.Text(c.T, c.dir, name), "\n")
-	rows := [][]string{strings.Split(header, ",")}
-	for _, r := range testfile.Table(c.T, c.dir, name) {
+	rows := testfile.Table(c.T, c.dir, name)
+	for _, r := range rows {
 		edit(r)
-		if len(r) == 0 {
-			continue
+	}
+	saveRows(c.T, c.dir, name, slices.DeleteFunc(rows, func(r tableRow) bool { return len(r) == 0 }))
+}
+
+// saveRows replaces the rows of a table. It adds the columns with the given titles, if the table lacks them.
+func saveRows(t *testing.T, dir, name string, rows []tableRow, added ...string) {
+	header, _, _ := strings.Cut(testfile.Text(t, dir, name), "\n")
+	titles := strings.Split(header, ",")
+	for _, title := range added {
+		if !slices.Contains(titles, title) {
+			titles = append(titles, title)
 		}
+	}
+	records := [][]string{titles}
+	for _, r := range rows {
 		var cells []string
-		for _, title := range rows[0] {
+		for _, title := range titles {
 			cells = append(cells, r[title])
 		}
-		rows = append(rows, cells)
+		records = append(records, cells)
 	}
 	var text strings.Builder
-	if err := csv.NewWriter(&text).WriteAll(rows); err != nil {
-		c.Fatal(err)
+	if err := csv.NewWriter(&text).WriteAll(records); err != nil {
+		t.Fatal(err)
 	}
-	saveIn(c.T, c.dir, name, text.String())
+	saveIn(t, dir, name, text.String())
 }
 
 // rowsOf returns the student's rows in marks.csv, without that of her alias.

@@ -85,18 +85,20 @@ func (t *Table) Locate(p Program, from Class) (folder string, namesake bool) {
 	return folder, namesake
 }
 
-// MergePrograms merges results into the table of a Course, and returns the students whose rows differ from their
-// results. A result replaces the row of its account or, without one, of its file, because two classes can share a name.
-// An unedited row without a mark goes when its file has left the class.
-func (t *Table) MergePrograms(programs []*Program, from Class) (kept []string) {
+// MergePrograms merges results into the table of a Course. A result replaces the row of its account or, without one,
+// of its file, because two classes can share a name. An unedited row without a mark goes when its file has left the
+// class.
+func (t *Table) MergePrograms(programs []*Program, from Class) Report {
 	var results []cells
 	for _, p := range programs {
 		results = append(results, p.cells())
 	}
 	compareNames := alphabetical()
 	slices.SortStableFunc(results, func(a, b cells) int { return compareNames(a[student], b[student]) })
-	t.merge(results, from.lacks)
-	return t.keptStudents()
+	copies := t.recordCopies(results)
+	report := t.merge(results, from.lacks)
+	report.Copies = copies
+	return report
 }
 
 // CourseMark is a row of a merged Course. Its cells are texts, because the teacher may have edited them.

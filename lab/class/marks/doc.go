@@ -6,4 +6,6 @@
 //
 // An unedited row goes when its source goes: a row of Grades with the student's rows in the List, and a row about an
 // unusable file with that file. A mark outlives its file, because the table may be its only record.
+//
+// No student, grade or edit is dropped silently: the Report of a merge, or a note of the student, names it.
 package marks

@@ -73,9 +73,8 @@ func gradesLayout(earlier []*Student) *Layout {
 }
 
 // MergeGrades merges the grades of the students that MergeRows has returned for a list into a table of Grades. It
-// returns the students whose rows differ from those grades. It removes the unedited rows of students who are no longer
-// in the list. The rows from other lists stay.
-func (t *Table) MergeGrades(list *Table, students []*Student) (kept []string) {
+// removes the unedited rows of students who are no longer in the list. The rows from other lists stay.
+func (t *Table) MergeGrades(list *Table, students []*Student) Report {
 	if len(t.rows) == 0 {
 		t.separator = list.separator
 	}
@@ -92,8 +91,10 @@ func (t *Table) MergeGrades(list *Table, students []*Student) (kept []string) {
 			results = append(results, s.grades(name))
 		}
 	}
-	t.merge(results, func(was cells) bool { return was[source] == cellOf(name) })
-	return t.keptStudents()
+	copies := t.recordCopies(results)
+	report := t.merge(results, func(was cells) bool { return was[source] == cellOf(name) })
+	report.Copies = copies
+	return report
 }
 
 // oldGrades returns the grades that 0.5.0 has derived. Its list has no closing answers, so their sums are those of row.
@@ -122,7 +123,8 @@ func (s *Student) grades(list string) cells {
 		c[name] = point(marked && r.Result == exercise.Solved, marked)
 	}
 	id := digest(list, cmp.Or(s.Account, nameKey(s.Name)))
-	if s.Number != nil {
+	hasHandedIn := slices.ContainsFunc(s.Rows, func(r Row) bool { return !r.isTeachers })
+	if s.Number != nil && hasHandedIn { // the number in a copied row is another student's
 		id += "n" + digest(strconv.FormatUint(*s.Number, 10))
 	}
 	return Grades.seal(id, c)

@@ -28,8 +28,11 @@ var List = &Layout{
 	added:    slices.Concat([]string{finished}, forEachChapter("closing answer"), []string{otherAnswers, account, number}),
 	matches: []func(was, now cells) bool{
 		func(was, now cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
-		func(was, now cells) bool { return was[file] == now[file] && sameID(was, now) },
-		func(was, now cells) bool { return sameID(was, now) && sameOwner(was, now) }, // a copy has the same id
+		func(was, now cells) bool {
+			return was[file] == now[file] && sameID(was, now) && !typedByAnother(was, now)
+		},
+		func(was, now cells) bool { return sameID(was, now) && sameOwner(was, now) && !typedByAnother(was, now) },
+		func(was, now cells) bool { return sameID(was, now) && sameOwner(was, now) }, // under the corrected name
 		func(was, now cells) bool { return sameAttempt(was, now) && repeatsMark(was, now) },
 		func(was, now cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
 		func(was, now cells) bool {
@@ -100,6 +103,13 @@ func sameOwner(was, now cells) bool {
 	return a.owner().is(b.owner())
 }
 
+// typedByAnother reports whether two rows have different typed names, and no account that unites them. A partner's copy
+// of the work has the same id, and may even have been saved over the student's file.
+func typedByAnother(was, now cells) bool {
+	a, b := was.row(), now.row()
+	return a.typed != "" && a.typed != b.typed && b.Account == ""
+}
+
 func repeatsMark(was, now cells) bool {
 	return was[result] == now[result] && strings.Contains(now[why], was[why])
 }
@@ -115,34 +125,22 @@ func sameAttempt(was, now cells) bool {
 }
 
 // MergeRows merges the results from a place into a List. It removes the unedited rows of replaced hand-ins, and of
-// unreadable files that are gone or can now be read.
+// unreadable files that are gone, can now be read, or are no longer among the files of their account.
 //
-// It returns the students in the merged list, from which the grades and all other views of the marks are derived, and
-// the names of those whose rows differ from their results.
-func (t *Table) MergeRows(rows []Row, from Place) (students []*Student, kept []string) {
-	type handIn struct{ id, file string }
+// It returns the students in the merged list, from which the grades and all other views of the marks are derived. The
+// report has no removed or renamed rows, because that of the grades names the students whom they affect.
+func (t *Table) MergeRows(rows []Row, from Place) (students []*Student, report Report) {
 	var results []cells
-	read, replaced := map[string]bool{}, map[handIn]bool{} // read has each file, and the folders and archives around it
 	for _, r := range rows {
 		if r.Result == exercise.Unreadable {
 			r.origin = from.origin
 		}
-		now := r.cells()
-		results = append(results, now)
-		for end := len(now[file]); end >= 0; end = strings.LastIndex(now[file][:end], "/") {
-			read[now[file][:end]] = true
-		}
-		for _, name := range r.Replaces {
-			replaced[handIn{r.id, cellOf(name)}] = true
-		}
+		results = append(results, r.cells())
 	}
+	report.Copies = t.recordCopies(results)
 	earlier := studentsIn(t.savedRows(), nil)
 	t.layout = listLayout(earlier)
-	t.merge(results, func(was cells) bool {
-		r := was.row()
-		errorIsGone := r.Result == exercise.Unreadable && (read[r.File] || from.covers(r))
-		return errorIsGone || replaced[handIn{r.id, r.File}]
-	})
+	t.merge(results, goneSources(rows, from))
 	t.keepCorrectedNames(earlier)
 	marked := map[string]*Row{}
 	for i, now := range results {
@@ -150,23 +148,48 @@ func (t *Table) MergeRows(rows []Row, from Place) (students []*Student, kept []s
 	}
 	students = studentsIn(t.merged, marked)
 	for _, s := range students {
-		if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.kept }) {
-			kept = append(kept, s.Name)
+		s.noteUncountedEdits()
+		if name, kept := s.keptName(); kept {
+			report.Kept = append(report.Kept, name)
 		}
 	}
-	return students, kept
+	return students, report
+}
+
+// goneSources returns a function that reports whether the results from a place make a saved row of a List obsolete.
+func goneSources(rows []Row, from Place) func(was cells) bool {
+	type handIn struct{ id, file string }
+	read := map[string]bool{} // each file, and the folders and archives around it
+	accounts := map[string]bool{}
+	replaced := map[handIn]bool{}
+	for _, r := range rows {
+		r = r.Plain()
+		name := cellOf(r.File)
+		for end := len(name); end >= 0; end = strings.LastIndex(name[:end], "/") {
+			read[name[:end]] = true
+		}
+		accounts[cellOf(r.Account)] = r.Account != ""
+		for _, name := range r.Replaces {
+			replaced[handIn{r.id, cellOf(name)}] = true
+		}
+	}
+	return func(was cells) bool {
+		r := was.row()
+		errorIsGone := r.Result == exercise.Unreadable && (read[r.File] || accounts[r.Account] || from.covers(r))
+		return errorIsGone || replaced[handIn{r.id, r.File}]
+	}
 }
 
 // studentsIn returns the students in the rows of a List. marked has the results that belong to these rows, by their
 // fingerprints.
 func studentsIn(list []savedRow, marked map[string]*Row) []*Student {
 	var rows []Row
-	for _, s := range list {
+	for i := range list {
+		s := &list[i]
 		r := s.was.row()
 		r.unread = append(r.unread, s.uncounted(&r)...)
 		r.edit = s.editOf(&r)
-		r.kept = s.kept
-		r.onlySaved = s.isOnlySaved()
+		r.saved = s
 		if result := marked[s.now[fingerprint]]; result != nil {
 			r.addDetails(result)
 		}
@@ -174,7 +197,6 @@ func studentsIn(list []savedRow, marked map[string]*Row) []*Student {
 			rows = append(rows, r)
 		}
 	}
-	detachCopiedRows(rows)
 	shareCorrectedNames(rows)
 	findCopies(rows)
 	return groupByStudent(rows)
@@ -202,7 +224,7 @@ func (r *Row) addDetails(result *Row) {
 	if r.Progress != nil && result.Progress != nil {
 		r.Progress.Bets = result.Progress.Bets
 	}
-	if r.onlySaved {
+	if r.IsOnlySaved() {
 		r.Replaces = append(slices.Clip(r.Replaces), result.File)
 	} else {
 		r.Shop = result.Shop
@@ -241,7 +263,11 @@ func (c cells) row() Row {
 		Why: c[why], File: c[file], OtherAnswers: c[otherAnswers], id: c.id(),
 	}
 	parts := strings.Split(c[fingerprint], "-") // the id, typed and origin as far as they are needed, and the checksum
-	if len(parts) > 2 {
+	r.isTeachers = r.id == "" || c.isCopy()
+	if c.hasCopiedAccount() {
+		r.Account = ""
+	}
+	if len(parts) > 2 && !r.isTeachers {
 		r.typed = parts[1]
 	}
 	if len(parts) > 3 {

@@ -36,13 +36,13 @@ func merged(t *testing.T, list string, results ...Row) (string, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, kept := l.MergeRows(results, everyFileStays)
-	return string(l.csv()), len(kept)
+	_, report := l.MergeRows(results, everyFileStays)
+	return string(l.csv()), len(report.Kept)
 }
 
 // visible returns a list without the byte-order mark and the fingerprints.
 func visible(list string) string {
-	return regexp.MustCompile("\ufeff|.fingerprint|.f[0-9a-f]{12}-[0-9a-f]{12}").ReplaceAllString(list, "")
+	return regexp.MustCompile("\ufeff|.fingerprint|.f[0-9a-f]{12}-[0-9a-f]{12}(-copy)?").ReplaceAllString(list, "")
 }
 
 const (

@@ -1,7 +1,6 @@
 package marks
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -12,7 +11,7 @@ import (
 // merge adds sealed results to the table. It updates the rows that the program has written, and appends the other
 // results. It never changes a cell that the teacher has edited, a row that the teacher has added, or another column.
 // It removes an unedited row without a result if sourceIsGone accepts it.
-func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) {
+func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) (report Report) {
 	t.addColumns(t.layout.titles...)
 	if slices.ContainsFunc(results, t.layout.usesAdded) {
 		t.addColumns(t.layout.added...)
@@ -28,6 +27,7 @@ func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) {
 	own := t.ownColumns()
 	for _, s := range saved {
 		if s.isObsolete(sourceIsGone) {
+			report.add(s, nil)
 			continue
 		}
 		kept := s.now != nil && !t.update(&s)
@@ -36,18 +36,11 @@ func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) {
 		after.now = s.now
 		after.outranks = s.outranks
 		after.kept = kept
+		after.line = len(t.above) + 1 + len(t.rows)
 		t.merged = append(t.merged, after)
+		report.add(s, &after)
 	}
-}
-
-// keptStudents returns the students whose rows differ from their results after merge.
-func (t *Table) keptStudents() (names []string) {
-	for _, s := range t.merged {
-		if s.kept {
-			names = append(names, cmp.Or(s.was[student], s.now[student]))
-		}
-	}
-	return names
+	return report
 }
 
 // savedRow is a row of the table, before or after merge.
@@ -59,6 +52,7 @@ type savedRow struct {
 	annotated bool  // whether the row has a value in another column
 	outranks  bool  // whether the row counts instead of now; set by merge
 	kept      bool  // whether the row differs from now; set by merge
+	line      int   // the row's number in a spreadsheet program; set by merge
 }
 
 // isObsolete reports whether merge removes the row.
@@ -122,9 +116,10 @@ func (t *Table) write(s *savedRow, original cells, known bool, now cells) (equal
 	l := t.layout
 	replace := s.intact || (s.was[fingerprint] == "" && l.repeats(s.was, now))
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
+	retyped := isRetyped(s.was, now)
 	equal = true
 	for _, title := range append(l.allTitles(), fingerprint) {
-		unchanged := known && original[title] == s.was[title]
+		unchanged := (known && original[title] == s.was[title]) || (title == student && retyped)
 		switch column := t.column(title); {
 		case column < 0:
 		case replace || unchanged || title == fingerprint || s.was[title] == now[title] || extend && slices.Contains(l.added, title):
@@ -174,7 +169,7 @@ func (l *Layout) pair(saved []savedRow, results []cells) []cells {
 		for _, intact := range []bool{true, false} {
 			for i := range saved {
 				s := &saved[i]
-				if s.now != nil || s.intact != intact {
+				if s.now != nil || s.intact != intact || s.was.isCopy() {
 					continue
 				}
 				k := candidates.first(s.was.keys(), func(k int) bool { return results[k] != nil && belongs(s.was, results[k]) })

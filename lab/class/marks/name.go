@@ -1,7 +1,7 @@
 package marks
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -59,6 +59,13 @@ func (s *savedRow) editOf(r *Row) edit {
 	return someCell
 }
 
+// isRetyped reports whether a row still has the name that the student typed, and its result has another. Beside the new
+// fingerprint, the old name would look like the teacher's correction.
+func isRetyped(was, now cells) bool {
+	typed := was.row().typed
+	return typed == digest(nameKey(was[student])) && typed != now.row().typed
+}
+
 // handInKey is the same for the rows of a List that come from one student's hand-ins, whatever name they have now.
 type handInKey struct {
 	account string
@@ -77,28 +84,6 @@ func (r *Row) handInKey() (key handInKey, ok bool) {
 		return handInKey{number: *r.Number, typed: r.typed}, true
 	}
 	return key, false
-}
-
-// detachCopiedRows finds the rows that the teacher has added by copying one, for example for a student's partner. Of
-// the rows with the same work of one student, the least edited one is the original.
-func detachCopiedRows(rows []Row) {
-	type solution struct{ id, account, typed string }
-	originals := map[solution]*Row{}
-	for i := range rows {
-		r := &rows[i]
-		key := solution{r.id, r.Account, r.typed}
-		if original := originals[key]; original == nil || r.edit < original.edit {
-			originals[key] = r
-		}
-	}
-	for i := range rows {
-		r := &rows[i]
-		isCopy := r.edit != unedited && originals[solution{r.id, r.Account, r.typed}] != r
-		if isCopy || r.id == "" {
-			r.isTeachers = true
-			r.typed = ""
-		}
-	}
 }
 
 // correctedNames returns the names of the students whom the teacher has renamed.
@@ -128,7 +113,7 @@ func (t *Table) keepCorrectedNames(earlier []*Student) {
 }
 
 // shareCorrectedNames gives a name that the teacher has corrected in one row to all rows of that student. If two
-// corrections differ, that in the row of the Lesson counts.
+// corrections differ, that in the row of the Lesson counts, and the other gets a note.
 func shareCorrectedNames(rows []Row) {
 	corrected := map[handInKey]Row{}
 	for _, r := range rows {
@@ -141,8 +126,15 @@ func shareCorrectedNames(rows []Row) {
 		}
 	}
 	for i := range rows {
-		if key, ok := rows[i].handInKey(); ok {
-			rows[i].Student = cmp.Or(corrected[key].Student, rows[i].Student)
+		r := &rows[i]
+		key, ok := r.handInKey()
+		name := corrected[key].Student
+		if !ok || name == "" {
+			continue
 		}
+		if r.edit == nameCell && r.Student != "" && nameKey(r.Student) != nameKey(name) {
+			r.unread = append(r.unread, fmt.Sprintf("the name %q in row %d of the list does not count", oneLine(r.Student, 100), r.saved.line))
+		}
+		r.Student = name
 	}
 }

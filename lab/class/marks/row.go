@@ -43,14 +43,13 @@ type Row struct {
 	origin string // see Place.origin; only in unreadable rows
 
 	// The other fields are set only in the rows of a merged List.
+	saved      *savedRow
 	edit       edit
-	isTeachers bool // whether the teacher has added the row
-	kept       bool // whether the row differs from its result
-	onlySaved  bool // see IsOnlySaved
+	isTeachers bool // whether the teacher has added or copied the row
 }
 
 // IsOnlySaved reports whether the row comes from a List, and none of the files just marked contains its work.
-func (r Row) IsOnlySaved() bool { return r.onlySaved }
+func (r Row) IsOnlySaved() bool { return r.saved != nil && r.saved.isOnlySaved() }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are
 // those of exercise.Grade.

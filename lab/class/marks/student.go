@@ -107,6 +107,10 @@ func (s *Student) Best(name string) (best *Row) {
 	return best
 }
 
+// Counts reports whether one of the student's rows counts. Of the marks for an exercise, only the best does. Rows
+// without a mark all count, because the teacher must look at them.
+func (s *Student) Counts(r *Row) bool { return !r.HasMark() || r == s.Best(r.Exercise) }
+
 // compareWork returns a positive number if row a shows more work than row b of the same exercise. A nil row
 // shows none.
 func compareWork(a, b *Row) int { return slices.Compare(a.progressCounts(), b.progressCounts()) }

@@ -159,15 +159,13 @@ func (l *Layout) parse(path string, data []byte) (*Table, error) {
 	return t, nil
 }
 
-// Save writes the table to its file, and says so. kept is the result of the merge.
-func (t *Table) Save(log io.Writer, kept []string) error {
+// Save writes the table to its file, and prints that with the report of the merge.
+func (t *Table) Save(log io.Writer, report Report) error {
 	if err := atomicfile.Write(t.path, t.csv()); err != nil {
 		return err
 	}
 	fmt.Fprintf(log, "%s has %s\n", t.path, english.Plural(len(t.rows), "row", "rows"))
-	if len(kept) > 0 {
-		fmt.Fprintf(log, "it keeps your changes or an earlier mark, instead of the new result, for %s\n", oneLine(strings.Join(kept, ", "), 1000))
-	}
+	report.write(log)
 	return nil
 }
 
