@@ -71,7 +71,7 @@ func (s *Scenario) Event(text string, earlier []Event) (Event, error) {
 }
 
 // File returns the text of a scenario file that repeats a run up to the given time. The text contains the run's seed
-// and the given events, which a user entered during the run.
+// and the given events, which a user entered during the run. A comment names the end that this time replaces.
 func (s *Scenario) File(seed uint64, until time.Duration, byHand []Event) string {
 	var lines []string
 	events, claims := 0, -1 // number of lines up to the last event, and number of lines before the first claim
@@ -99,7 +99,11 @@ func (s *Scenario) File(seed uint64, until time.Duration, byHand []Event) string
 	for events > 0 && strings.TrimSpace(lines[events-1]) == "" {
 		events--
 	}
-	added := []string{fmt.Sprintf("until    %v", until), fmt.Sprintf("seed     %d", seed), ""}
+	end := fmt.Sprintf("until    %v", until)
+	if until != s.Until {
+		end += fmt.Sprintf("  # when the run was saved; the original scenario runs until %v", s.Until)
+	}
+	added := []string{end, fmt.Sprintf("seed     %d", seed), ""}
 	for i := range byHand {
 		added = append(added, fmt.Sprintf("at %-9v %s", byHand[i].At, byHand[i].Text))
 	}

@@ -335,10 +335,14 @@ func TestReplayFileKeepsOriginalText(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.At = 12_345 * time.Millisecond
-	want := "title \"x\" # a comment\nnodes ann ben\npurses 2\nat 9s ann pays ben 1 as ONE\nuntil    20s\nseed     7\n\n" +
+	want := "title \"x\" # a comment\nnodes ann ben\npurses 2\nat 9s ann pays ben 1 as ONE\n" +
+		"until    20s  # when the run was saved; the original scenario runs until 1m0s\nseed     7\n\n" +
 		"at 12.345s   ann pays ben 2 as OTHER with the coin of ONE via ben\n\nexpect ONE is confirmed\n"
 	if got := s.File(7, 20*time.Second, []Event{e}); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
+	}
+	if saved := parse(t, want); saved.Until != 20*time.Second || !strings.Contains(saved.File(7, saved.Until, nil), "until    20s\n") {
+		t.Errorf("the file ends at %v, and is saved at its end as\n%s", saved.Until, saved.File(7, saved.Until, nil))
 	}
 	for _, name := range []string{"ONE", "OTHER"} {
 		if _, err := s.Event("ann pays ben 2 as "+name, []Event{e}); err == nil {
