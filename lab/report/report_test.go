@@ -27,7 +27,8 @@ type recording struct {
 		Took [][2]int64 `json:"took"`
 	} `json:"txs"`
 	Run struct {
-		TimeToConfirm string `json:"time_to_confirm"`
+		TimeToConfirm  string `json:"time_to_confirm"`
+		ConfirmedDepth int64  `json:"confirmed_depth"`
 
 		Title   string        `json:"title"`
 		Command string        `json:"command"`
@@ -60,6 +61,14 @@ func play(t *testing.T, text string) (base string, r *recording) {
 		t.Fatal(err)
 	}
 	return base, r
+}
+
+func TestReportGivesPageTheScenariosDepth(t *testing.T) {
+	for statement, want := range map[string]int64{"": 6, "confirmed 20 deep\n": 20} {
+		if _, r := play(t, "nodes ann ben\nuntil 5s\n"+statement); r.Run.ConfirmedDepth != want {
+			t.Errorf("%q: the depth is %d, want %d", statement, r.Run.ConfirmedDepth, want)
+		}
+	}
 }
 
 func TestReportDescribesRun(t *testing.T) {

@@ -7,7 +7,7 @@ import { paymentText } from '../model/payments'
 import { paymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
 import type { Peer } from '../model/timeline'
-import { usualDepth } from '../model/verdict'
+import { goalDepth } from '../model/verdict'
 import { t, tc, tn } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import { labelState } from '../text/paymentState'
@@ -68,7 +68,7 @@ export function DepthChart({ id, beliefs, close }: Props) {
         {width > 0 && (
           <svg viewBox={`0 0 ${width} ${height}`} role="img" aria-label={summary}>
             <Cuts history={history} scale={scale} at={store.time()} />
-            <Grid scale={scale} />
+            <Grid scale={scale} goal={goalDepth(store)} />
             <Lines history={history} scale={scale} />
             <FormerSides history={history} scale={scale} ends={ends} />
             <Ends ends={ends} beliefs={beliefs} x={scale.x(history.end)} scale={scale} />
@@ -85,7 +85,7 @@ interface PartProps {
   scale: Scale
 }
 
-function Grid({ scale: { x, y } }: { scale: Scale }) {
+function Grid({ scale: { x, y }, goal }: { scale: Scale; goal: number }) {
   const depths = Array.from({ length: topDepth / 2 + 1 }, (_, i) => 2 * i)
   return (
     <g class="grid">
@@ -97,7 +97,7 @@ function Grid({ scale: { x, y } }: { scale: Scale }) {
         {t('excluded')}
       </text>
       {depths.map((d) => (
-        <g key={d} class={d === usualDepth ? 'goal' : undefined}>
+        <g key={d} class={d === goal ? 'goal' : undefined}>
           <line x1={x(0)} x2={x(1)} y1={y(d)} y2={y(d)} />
           <text x={x(0) - 5} y={y(d)}>
             {d === topDepth ? `${d}+` : d}

@@ -16,7 +16,7 @@ import {
 import { leadingState, paymentState, type PaymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
 import type { Payment, Peer } from '../model/timeline'
-import { paymentVerdict, usualDepth } from '../model/verdict'
+import { goalDepth, paymentVerdict } from '../model/verdict'
 import type { Traffic } from '../sources/rpcTypes'
 import { rich, t, tn } from '../text/catalogue'
 import { describeTraffic, formatColumnDepth, formatList } from '../text/format'
@@ -320,15 +320,16 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
   )
 }
 
-/** Shows a depth as a number above a small bar, which is full at the usual depth. */
+/** Shows a depth as a number above a small bar, which is full at the depth that confirms a payment. */
 function DepthCell({ state, peer }: { state: PaymentState; peer: Peer }) {
-  const { text, title } = describeCell(useStore(), state)
+  const store = useStore()
+  const { text, title } = describeCell(store, state)
   const d = state.depth
   return (
     <span
       role="cell"
       class={d === -1 ? 'meter out' : 'meter'}
-      style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / usualDepth)) }}
+      style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / goalDepth(store))) }}
       title={`${peer.name}: ${title}`}
     >
       {text}
@@ -521,12 +522,13 @@ function rowsOf(peers: Peer[], sides: Peer[][], states: PaymentState[][], groupe
 
 /** Shows the depth of one of a row's payments as a labelled bar. A bar on the left side grows to the left. */
 function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
+  const goal = goalDepth(useStore())
   const d = row.states[index].depth
   const state = labelState(row.states[index])
   if (!d) return <span class={`${side} soft`}>{state}</span>
   if (d < 0) return <span class={`${side} out`}>✕ {state}</span>
   return (
-    <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, usualDepth) }}>
+    <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--full': d >= goal ? 1 : (d - 1) / (goal - 1) }}>
       {state}
     </span>
   )

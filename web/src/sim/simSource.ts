@@ -329,6 +329,10 @@ export class SimSource implements Source {
     }
   }
 
+  get confirmedDepth(): number | undefined {
+    return this.info?.confirmed
+  }
+
   private scenarioState(): Network['scenario'] {
     const { title, zero, until, plan } = this.info!
     const next = plan.find((e) => zero + e.at > this.at)

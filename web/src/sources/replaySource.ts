@@ -70,6 +70,7 @@ export function replaySource(file: Recording, at: number = file.timeline.now): S
     now: () => at,
     supports: (method) => method in file.answers,
     run: file.run,
+    confirmedDepth: file.run?.confirmed_depth,
     paymentRelays: file.txs.filter((t): t is typeof t & PaymentRelay => t.took !== undefined),
   }
 }

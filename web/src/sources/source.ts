@@ -24,6 +24,8 @@ export interface Source {
   limitsPayments?: boolean
   /** True if getdepths adds the present verdicts on request. */
   givesVerdicts?: boolean
+  /** The depth at which a payment is confirmed, if a scenario sets it. */
+  readonly confirmedDepth?: number
   /** Peer ID of the node that answers calls whose result differs between nodes. The store sets it. */
   viewpoint?: string
   /** The nodes, links and faults. The source replaces the object on every change. */

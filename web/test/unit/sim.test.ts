@@ -7,10 +7,12 @@ import { gzipSync } from 'node:zlib'
 import { search } from '../../src/model/search'
 import { Store } from '../../src/model/store'
 import { Timeline } from '../../src/model/timeline'
+import { paymentVerdict } from '../../src/model/verdict'
 import { decodeRun, encodeRun } from '../../src/sim/runLink'
 import type { SimSource } from '../../src/sim/simSource'
 import type { TimelineUpdate, TxDepths } from '../../src/sources/rpcTypes'
 import { cairnPath, historyHash } from '../helpers/cairn'
+import { settled } from '../helpers/recordings'
 import { simulatorPath, startSimulator } from '../helpers/simulator'
 
 const file = (name: string) => new URL(`../../../${name}`, import.meta.url).pathname
@@ -78,6 +80,17 @@ test('the search finds a payment by its name, which a wipe of all nodes makes un
   assert.deepEqual((await search(store, 'P3')).matches, [])
   const lacks = (seconds: number) => sim.lacksPayment('ann', id, sim.info!.zero + 1000 * seconds)
   assert.deepEqual([5, 30, 50].map(lacks), [true, false, true])
+})
+
+test('the simulator confirms a payment at the depth of the scenario', async () => {
+  const text = 'nodes ann ben\nblocks every 5s\nconfirmed 40 deep\nuntil 100s\nat 1s ann pays ben 5\n'
+  const { sim } = await startSimulator({ scenario: text, seed: 7, until: 100_000 })
+  const store = new Store(sim)
+  await store.timeline.update()
+  const { id } = store.timeline.payments[0]
+  const depth = await settled(store, () => store.timeline.depthOn(id, store.timeline.peers[0], store.time()))
+  assert.ok(depth! > 6 && depth! < 40, `the depth is ${depth}`)
+  assert.equal(await settled(store, () => paymentVerdict(store, id).outcome), 'not yet')
 })
 
 test('the waiting payments include those on the far side of a cut', async () => {

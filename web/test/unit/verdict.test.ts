@@ -71,3 +71,22 @@ test('paymentVerdict awaits a silent node on a network with validators, even bef
   assert.equal(await verdictBeside(3), 'confirmed 0.00059')
   assert.equal(await verdictBeside(3, undefined, ['ben']), 'not yet undefined')
 })
+
+test('paymentVerdict waits for the depth that the scenario sets', async () => {
+  for (const [depth, goal, outcome] of [
+    [17, 20, 'not yet'],
+    [20, 20, 'confirmed'],
+    [2, 2, 'confirmed'],
+    [5, undefined, 'not yet'],
+    [6, undefined, 'confirmed'],
+  ] as const) {
+    const store = storeOfStory({
+      lab: true,
+      branches: [branch('a', depth)],
+      nodes: [`ann a${depth}`, `ben a${depth}`],
+      payments: [{ from: 'ann', to: 'ben', coin: 'c', block: 'a1' }],
+    })
+    Object.assign(store.source, { confirmedDepth: goal })
+    assert.equal(await settled(store, () => paymentVerdict(store, '0').outcome), outcome, `${depth} of ${goal}`)
+  }
+})
