@@ -56,6 +56,17 @@ func IsNotFound(err error) bool { return errors.Is(err, rpc.NotFound.Err()) }
 // IsRefusal reports whether the node answered with an error. It returns false if the node could not be reached.
 func IsRefusal(err error) bool { return errors.As(err, new(*rpc.Error)) }
 
+// Refusals tells a command that polls a node when to give up. One refusal is not enough, because a node that is
+// stopping fails its last calls with errors of no particular code.
+type Refusals struct{ wasRefused bool }
+
+// IsSecond records the result of a poll, and reports whether the node has refused both it and the previous one.
+func (r *Refusals) IsSecond(err error) bool {
+	isSecond := r.wasRefused && IsRefusal(err)
+	r.wasRefused = IsRefusal(err)
+	return isSecond
+}
+
 var errOldNode = errors.New("the node runs a version that is too old for this command: stop it, and start it with this version of cairn")
 
 // isFromOldNode reports whether a node lacks a method or a parameter that a command has used. Too many parameters have

@@ -23,7 +23,7 @@ type IDSearch struct {
 	args  []*idArgument
 	note  func(string) // reports what is sought and found; nil unless the command waits
 	scan  chainScan
-	ended time.Time // when the last attempt ended
+	ended time.Time // when the last successful attempt ended
 }
 
 type idArgument struct {
@@ -156,7 +156,7 @@ func (s *IDSearch) Start(ctx context.Context) error {
 	switch {
 	case IsAmbiguous(err):
 		return err
-	case s.note != nil && !IsRefusal(err): // the node may be restarting, and Retry repeats the scan
+	case s.note != nil: // the node may be restarting, and Retry repeats the scan
 		return nil
 	}
 	return Unknown(err)
@@ -185,6 +185,7 @@ func (s *IDSearch) Await(ctx context.Context) error {
 	if why := s.whyMissing(); why != nil && ctx.Err() == nil {
 		s.note("still waiting, because " + why.Error())
 	}
+	var refusals Refusals
 	for len(s.missing()) > 0 {
 		if !Sleep(ctx, retryEvery) {
 			return ctx.Err()
@@ -193,7 +194,7 @@ func (s *IDSearch) Await(ctx context.Context) error {
 		if err == nil {
 			err = s.Retry(ctx, node)
 		}
-		if IsRefusal(err) || IsAmbiguous(err) {
+		if refusals.IsSecond(err) || IsAmbiguous(err) {
 			return err
 		}
 	}
@@ -231,7 +232,9 @@ func (s *IDSearch) scanFor(ctx context.Context, node *rpc.Client, sought []*idAr
 
 // finish ends an attempt, which may have failed with err after it has found some ids.
 func (s *IDSearch) finish(ctx context.Context, node *rpc.Client, err error) error {
-	s.ended = time.Now()
+	if err == nil {
+		s.ended = time.Now()
+	}
 	if ambiguous := s.ambiguity(); ambiguous != nil {
 		return ambiguous
 	}

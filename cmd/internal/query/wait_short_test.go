@@ -152,3 +152,19 @@ func TestFewBareDigitsAreAlsoSoughtAtTheBeginning(t *testing.T) {
 	n.AnswerIDs(other)
 	n.Run(t, "tx", digits).Expect(t, cmdutil.ExitFailure, "is ambiguous", tx.String(), other.String())
 }
+
+func TestWaitOutlastsNodeThatStopsDuringScan(t *testing.T) {
+	n, tx := newChainNode(t, 3), cmdtest.ID("tx").String()
+	n.paidIn = n.best[1]
+	failures := []any{rpc.Errorf(rpc.Misc, "stopping"), rpc.Errorf(rpc.Misc, "stopping"), cmdtest.HangUp}
+	answer := n.Answers["getblockcount"]
+	n.Answers["getblockcount"] = func(params []json.RawMessage) any {
+		if call := n.Count("getblockcount"); call <= len(failures) {
+			return failures[call-1]
+		}
+		return answer(params)
+	}
+	n.Run(t, "wait", tx[:8]).Expect(t, cmdutil.ExitOK, "found payment "+tx)
+	n.Answer("getblockcount", rpc.Errorf(rpc.Misc, "broken"))
+	n.Run(t, "wait", tx[:8]).Expect(t, cmdutil.ExitUnknown, "cairn: broken")
+}

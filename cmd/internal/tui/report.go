@@ -94,12 +94,13 @@ type watched struct {
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
 // transactions have the depth that --until sets.
 func (r *reporter) run(ctx context.Context, tell func(*change) error) error {
+	var refusals cmdutil.Refusals
 	for first := true; ; first = false {
 		s, err := r.source.next(ctx, choice{})
 		switch {
 		case cmdutil.Interrupted(ctx):
 			return nil
-		case err != nil && (first || cmdutil.IsRefusal(err)):
+		case refusals.IsSecond(err), err != nil && first:
 			return err
 		}
 		r.until.record(s, err)
