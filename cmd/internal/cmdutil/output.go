@@ -119,11 +119,18 @@ func escapeUnprintable(s string) string {
 }
 
 // PrintableWriter escapes unprintable characters in log messages, because these may contain text from untrusted peers.
-type PrintableWriter struct{ io.Writer }
+type PrintableWriter struct {
+	io.Writer
+	IsData bool // whether the lines are for programs, so that TextForLocale must not be applied
+}
 
 // Write escapes a line, and writes it to the underlying writer.
 func (p PrintableWriter) Write(line []byte) (int, error) {
-	if _, err := io.WriteString(p.Writer, Printable(string(line))); err != nil {
+	text := escapeUnprintable(string(line))
+	if !p.IsData {
+		text = TextForLocale(text)
+	}
+	if _, err := io.WriteString(p.Writer, text); err != nil {
 		return 0, err
 	}
 	return len(line), nil

@@ -29,6 +29,7 @@ type printer struct {
 	size    int       // total size of the queued messages in bytes; guarded by mu
 	dropped int       // number of lines that were dropped since the last report; guarded by mu
 	report  func(int) // called with the number of dropped lines once the queue is empty; guarded by mu
+	failing bool      // whether the last message could not be written, so that a report would be lost too; guarded by mu
 	// Whether flush waits no longer than LastWrite even if no signal has stopped the program (see Env.Unblock); guarded
 	// by mu.
 	brief bool
@@ -39,7 +40,7 @@ type printer struct {
 type chunk struct {
 	to   io.Writer
 	text []byte
-	done chan error // receives the result once the text has been written; nil for messages, whose results are ignored
+	done chan error // receives the result once the text has been written; nil for messages
 }
 
 // stream is an io.Writer that passes the text to a printer, which then writes it.
@@ -54,13 +55,13 @@ type stream struct {
 func newPrinter(ctx context.Context) *printer {
 	p := &printer{ctx: ctx}
 	p.report = func(lines int) {
-		_, _ = fmt.Fprintf(p.messageWriter(os.Stderr), "%s dropped, because output was blocked\n", Plural(lines, "line was", "lines were"))
+		_, _ = fmt.Fprintln(p.messageWriter(os.Stderr), Plural(lines, "line was", "lines were"), "dropped, because output was blocked or failed")
 	}
 	return p
 }
 
 // messageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the
-// queue is full, the text is dropped, and the dropped lines are counted.
+// queue or the disk is full, the text is dropped, and the dropped lines are counted.
 func (p *printer) messageWriter(w io.Writer) *stream { return &stream{Writer: w, by: p} }
 
 // resultWriter returns a stream for the results of commands. Writing to it blocks until the text has been written, and
@@ -113,16 +114,29 @@ func (p *printer) enqueue(c chunk) {
 // drainQueue writes the queued chunks until the queue is empty.
 func (p *printer) drainQueue() {
 	for c, ok := p.dequeue(); ok; c, ok = p.dequeue() {
-		_, err := c.to.Write(c.text)
+		written, err := c.to.Write(c.text)
 		if c.done != nil {
-			c.done <- err // c.done is nil for messages, so errors from writing them are ignored
+			c.done <- err
+		} else {
+			p.countUnwritten(c.text[written:], err)
 		}
 	}
 }
 
+// countUnwritten records the result of writing a message. A reader that has exited misses no lines.
+func (p *printer) countUnwritten(rest []byte, err error) {
+	if errors.Is(err, syscall.EPIPE) {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.failing = err != nil
+	p.dropped += bytes.Count(rest, []byte{'\n'})
+}
+
 func (p *printer) dequeue() (c chunk, ok bool) {
 	p.mu.Lock()
-	if len(p.queue) == 0 && p.dropped > 0 {
+	if len(p.queue) == 0 && p.dropped > 0 && !p.failing {
 		lines, report := p.dropped, p.report
 		p.dropped = 0
 		p.mu.Unlock()

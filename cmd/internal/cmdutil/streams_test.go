@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 )
@@ -44,6 +45,44 @@ func TestPrinterDropsMessagesWhenBlocked(t *testing.T) {
 			t.Errorf("%d lines of %d were kept, and the last is %q", kept, all, lines[kept])
 		}
 	})
+}
+
+// disk is a file on a disk that can be full.
+type disk struct {
+	bytes.Buffer
+	isFull bool
+}
+
+func (d *disk) Write(text []byte) (int, error) {
+	if d.isFull {
+		return 0, syscall.ENOSPC
+	}
+	return d.Buffer.Write(text)
+}
+
+func TestPrinterReportsLinesThatFullDiskHasDropped(t *testing.T) {
+	out, by := new(disk), newPrinter(t.Context())
+	log := by.messageWriter(out)
+	by.report = func(lines int) { fmt.Fprintln(log, "dropped", lines) }
+	for i, isFull := range []bool{false, true, true, false, false} {
+		out.isFull = isFull
+		fmt.Fprintln(log, i)
+		by.flush()
+	}
+	if got := out.String(); got != "0\n3\ndropped 2\n4\n" {
+		t.Errorf("printed %q", got)
+	}
+}
+
+func TestPrintableWriterKeepsSymbolsOfDataInLegacyLocale(t *testing.T) {
+	t.Setenv("LC_ALL", "de_DE.ISO-8859-1")
+	for isData, want := range map[bool]string{true: `ann’s\u001b`, false: `ann's\u001b`} {
+		var out strings.Builder
+		fmt.Fprint(PrintableWriter{Writer: &out, IsData: isData}, "ann’s\x1b")
+		if out.String() != want {
+			t.Errorf("printed %s, want %s", out.String(), want)
+		}
+	}
 }
 
 func TestPrinterFlushTimesOutAfterSignal(t *testing.T) {

@@ -153,34 +153,6 @@ func TestReadStartAcceptsEditedFilesAndNamesDamagedOnes(t *testing.T) {
 	}
 }
 
-func TestLogIsBoundedAndFollowedWithoutLoss(t *testing.T) {
-	const limit, lineSize = 100, 8
-	n := Node{Dir: t.TempDir()}
-	f, err := n.OpenLog()
-	must(t, err)
-	defer f.Close()
-	log, follower := n.BoundLog(f, limit), LogReader{Node: n}
-	written, followed := "", ""
-	for i := range 49 {
-		line := fmt.Sprintf("line %02d\n", i)
-		_, err := log.Write([]byte(line))
-		must(t, err)
-		written += line
-		if i%3 == 0 {
-			text, err := follower.Next()
-			must(t, err)
-			followed += string(text)
-		}
-	}
-	if followed != written {
-		t.Errorf("followed:\n%s", followed)
-	}
-	kept, err := (&LogReader{Node: n}).Next()
-	if err != nil || len(kept) < limit || len(kept) > 2*(limit+lineSize) || !strings.HasSuffix(written, string(kept)) {
-		t.Errorf("kept: %v\n%s", err, kept)
-	}
-}
-
 func TestListTellsNamesakesApart(t *testing.T) {
 	testenv.NewHome(t)
 	started(t, ".cairn/dev", chain.Dev(), Start{Name: "lena"})

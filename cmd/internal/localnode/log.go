@@ -36,32 +36,87 @@ type BoundedLog struct {
 	folder os.FileInfo // the data directory when the node started; nil if it is unknown
 	limit  int64       // in bytes
 
-	mu sync.Mutex
+	preface func(dropped int) []byte
+
+	mu       sync.Mutex // guards the fields below
+	hasBegun bool       // whether Write has been called before
+	dropped  int        // number of lost lines that the log does not mention yet
+	isTorn   bool       // whether the file ends within a line
 }
 
-// BoundLog returns a writer for the open file of the node's log, with a limit in bytes.
-func (n Node) BoundLog(file *os.File, limit int64) *BoundedLog {
+// BoundLog returns a writer for the open file of the node's log, with a limit in bytes. The result of preface is
+// written before a line if the file has begun again, or if earlier lines were dropped, as on a full disk.
+func (n Node) BoundLog(file *os.File, limit int64, preface func(dropped int) []byte) *BoundedLog {
 	folder, _ := os.Stat(n.Dir)
-	return &BoundedLog{node: n, file: file, folder: folder, limit: limit}
+	return &BoundedLog{node: n, file: file, folder: folder, limit: limit, preface: preface}
 }
 
 func (l *BoundedLog) Write(line []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if err := l.writeLine(line); err != nil {
+		l.dropped += countLines(line)
+		return 0, err
+	}
+	return len(line), nil
+}
+
+func (l *BoundedLog) writeLine(line []byte) error {
+	isEmpty, err := l.makeRoom()
+	if err != nil {
+		return err
+	}
+	if isEmpty {
+		l.isTorn = false
+	}
+	if (isEmpty && l.hasBegun) || l.dropped > 0 {
+		if err := l.appendLines(l.preface(l.dropped)); err != nil {
+			return err
+		}
+		l.dropped = 0
+	}
+	l.hasBegun = true
+	return l.appendLines(line)
+}
+
+// appendLines writes lines to the file, and first ends a line that a full disk has cut off.
+func (l *BoundedLog) appendLines(lines []byte) error {
+	if l.isTorn {
+		lines = append([]byte{'\n'}, lines...)
+	}
+	written, err := l.file.Write(lines)
+	if written > 0 {
+		l.isTorn = lines[written-1] != '\n'
+	}
+	return err
+}
+
+// makeRoom begins the log again if it has reached its limit, or is gone. It reports whether the file is empty then.
+func (l *BoundedLog) makeRoom() (isEmpty bool, err error) {
 	path := l.node.LogPath()
 	open, _ := l.file.Stat() // nil is not the same as any file
 	switch info, _ := os.Stat(path); {
 	case !os.SameFile(info, open):
 		l.reopen()
+		open, _ = l.file.Stat()
 	case info.Size() >= l.limit:
-		text, _, _ := readFrom(path, 0)
-		_ = atomicfile.Write(l.node.olderLogPath(), text) // on a full disk, the old lines are lost
-		if err := os.Truncate(path, 0); err != nil {
-			return 0, err
-		}
+		return true, l.rotate()
 	}
-	return l.file.Write(line)
+	return open != nil && open.Size() == 0, nil
 }
+
+// rotate moves the lines of the log to the older one. On a full disk, they are lost.
+func (l *BoundedLog) rotate() error {
+	text, _, _ := readFrom(l.node.LogPath(), 0)
+	notSaved := atomicfile.Write(l.node.olderLogPath(), text)
+	err := os.Truncate(l.node.LogPath(), 0)
+	if err == nil && notSaved != nil {
+		l.dropped += countLines(text)
+	}
+	return err
+}
+
+func countLines(text []byte) int { return bytes.Count(text, []byte{'\n'}) }
 
 // reopen replaces the open file with the one at the log's path, unless that now leads to another directory. After a
 // failure, the lines go to the old file, and the next one tries again.
@@ -92,43 +147,4 @@ func readFrom(path string, offset int64) (text []byte, size int64, err error) {
 	offset = min(max(offset, size-2*MaxLog), size)
 	text, err = io.ReadAll(io.NewSectionReader(f, offset, size-offset))
 	return text, size, err
-}
-
-// LogReader follows a node's log, beginning with the older one.
-type LogReader struct {
-	Node Node
-
-	started    bool
-	offset     int64
-	log, older os.FileInfo // the files at the last call; nil if they were missing
-}
-
-// Next returns the whole lines that have been added since the last call.
-func (r *LogReader) Next() ([]byte, error) {
-	log, _ := os.Stat(r.Node.LogPath())
-	text, size, err := readFrom(r.Node.LogPath(), r.offset)
-	if err != nil {
-		return nil, err
-	}
-	if !r.started || size < r.offset || r.offset > 0 && !os.SameFile(log, r.log) {
-		rest, err := r.restOfOlderLog()
-		r.started, r.offset = true, 0
-		newer, next := r.Next()
-		return append(rest, newer...), errors.Join(err, next)
-	}
-	whole := bytes.LastIndexByte(text, '\n') + 1
-	r.offset, r.log = size-int64(len(text)-whole), log
-	return text[:whole], nil
-}
-
-// restOfOlderLog returns the lines that follow the offset, if the log has become the older one. It may also have been
-// deleted.
-func (r *LogReader) restOfOlderLog() ([]byte, error) {
-	older, _ := os.Stat(r.Node.olderLogPath())
-	if os.SameFile(older, r.older) && older.ModTime().Equal(r.older.ModTime()) {
-		return nil, nil
-	}
-	r.older = older
-	text, _, err := readFrom(r.Node.olderLogPath(), r.offset)
-	return text, err
 }

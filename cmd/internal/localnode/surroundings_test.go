@@ -47,7 +47,7 @@ func TestLogContinuesAfterRotationAndDeletion(t *testing.T) {
 	f, err := n.OpenLog()
 	must(t, err)
 	defer f.Close()
-	log, follower := n.BoundLog(f, MaxLog), LogReader{Node: n}
+	log, follower := n.BoundLog(f, MaxLog, noPreface), LogReader{Node: n}
 	write := func(line string) {
 		_, err := log.Write([]byte(line))
 		must(t, err)

@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,7 +80,7 @@ func printLog(env *cmdutil.Env, text string) (err error) {
 		if env.JSON {
 			err = cmdutil.WriteJSON(env.Out, map[string]string{"line": strings.TrimSuffix(line, "\n")}, "")
 		} else {
-			_, err = fmt.Fprint(env.Out, cmdutil.Printable(line))
+			_, err = fmt.Fprint(cmdutil.PrintableWriter{Writer: env.Out, IsData: json.Valid([]byte(line))}, line)
 		}
 		if err != nil {
 			return err

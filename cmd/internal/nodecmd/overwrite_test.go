@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/noderun"
 	"cairn/test/testfile"
 )
 
@@ -39,11 +37,11 @@ func TestCheckOverwriteProtectsUnrelatedFiles(t *testing.T) {
 
 func TestIsRegtestLogRecognisesOnlyOwnLogs(t *testing.T) {
 	var log strings.Builder
-	slog.New(noderun.NewTextHandler(&log, slog.LevelInfo)).Info(regtestLogTitle)
+	beginRegtestLog(&log).Info("found a block")
 	for begin, want := range map[string]bool{
-		log.String() + "2027-01-09 15:48:35 found": true,
-		"time=2026-01-02T03:04:05Z level=INFO\n":   true,
-		"2027-01-09 15:48:35 the shop has opened":  false,
+		log.String():                              true,
+		"time=2026-01-02T03:04:05Z level=INFO\n":  false,
+		"2027-01-09 15:48:35 the shop has opened": false,
 	} {
 		if got := isRegtestLog(begin); got != want {
 			t.Errorf("%q: %v", begin, got)

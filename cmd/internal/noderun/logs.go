@@ -1,11 +1,13 @@
 package noderun
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"log"
 	"log/slog"
+	"time"
 )
 
 // Log categories. The log level of each can be set separately.
@@ -21,15 +23,17 @@ type Logs struct {
 	all   slog.Handler // writes records of any level; the loggers drop those below their own level
 	usual slog.Level   // level of all categories at the start
 	parts map[string]*slog.LevelVar
+
+	asJSON bool
 }
 
 // NewLogs returns logs that write text or JSON to w, from the given level on. Each record also goes to the other
 // handlers that accept its level.
 func NewLogs(w io.Writer, level slog.Level, asJSON bool, others ...slog.Handler) *Logs {
-	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}}
-	l.all = NewTextHandler(w, slog.LevelDebug)
-	if asJSON {
-		l.all = slog.NewJSONHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug})
+	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}, asJSON: asJSON}
+	l.all = l.newHandler(w)
+	if !asJSON { // JSON has the offset in each record
+		l.all = withTimeZone(l.all)
 	}
 	l.all = slog.NewMultiHandler(append(others, l.all)...)
 	for _, part := range []string{logNode, logP2P, logRPC, logDatabase} {
@@ -37,6 +41,34 @@ func NewLogs(w io.Writer, level slog.Level, asJSON bool, others ...slog.Handler)
 		l.parts[part].Set(l.usual)
 	}
 	return l
+}
+
+func (l *Logs) newHandler(w io.Writer) slog.Handler {
+	if l.asJSON {
+		return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug})
+	}
+	return NewTextHandler(w, slog.LevelDebug)
+}
+
+// Preface returns the lines with which the log continues in a new file, or after it has dropped some lines. It does not
+// use the loggers, so their writer may call it.
+func (l *Logs) Preface(dropped int) []byte {
+	var lines bytes.Buffer
+	h := l.newHandler(&lines)
+	if !l.asJSON {
+		_ = h.Handle(context.Background(), timeZoneRecord(time.Now())) // a buffer accepts everything
+	}
+	if dropped > 0 {
+		warnOfDropped(slog.New(h), dropped)
+	}
+	return lines.Bytes()
+}
+
+// WarnOfDropped logs how many lines the log lacks.
+func (l *Logs) WarnOfDropped(lines int) { warnOfDropped(l.Node(), lines) }
+
+func warnOfDropped(to *slog.Logger, lines int) {
+	to.Warn("log lines were dropped, because they could not be written", "lines", lines)
 }
 
 // Node returns the logger for the node itself.

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"log"
 	"log/slog"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 )
 
 func bufferedLogs(level slog.Level, asJSON bool) (*Logs, *bytes.Buffer) {
@@ -49,6 +51,44 @@ func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 		log.Print("a small buffer")
 		if got := out.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("at level %s, the log says %q", level, got)
+		}
+	}
+}
+
+func TestTextLogStatesTimeZoneAtStartAndWhenItChanges(t *testing.T) {
+	l, out := bufferedLogs(slog.LevelInfo, false)
+	h := l.Node().With("part", 1).Handler()
+	for i, offset := range []int{7200, 7200, 3600} {
+		at := time.Date(2027, 10, 31, 0, 58+i, 0, 0, time.UTC).In(time.FixedZone("", offset))
+		if err := h.Handle(t.Context(), slog.NewRecord(at, slog.LevelInfo, "tick", 0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = `2027-10-31 02:58:00 time zone utc_offset=+02:00
+2027-10-31 02:58:00 tick part=1
+2027-10-31 02:59:00 tick part=1
+2027-10-31 02:00:00 time zone utc_offset=+01:00
+2027-10-31 02:00:00 tick part=1
+`
+	if out.String() != want {
+		t.Errorf("the log says:\n%s", out)
+	}
+}
+
+func TestPrefaceHasTheFormatOfTheLog(t *testing.T) {
+	for _, c := range []struct {
+		asJSON  bool
+		dropped int
+		want    string
+	}{
+		{false, 0, `.{19} time zone utc_offset=[-+]\d\d:\d\d\n`},
+		{false, 3, `.* time zone .*\n.* WARN log lines were dropped.* lines=3\n`},
+		{true, 0, ``},
+		{true, 3, `\{.*"msg":"log lines were dropped.*"lines":3\}\n`},
+	} {
+		l, out := bufferedLogs(slog.LevelInfo, c.asJSON)
+		if got := l.Preface(c.dropped); !regexp.MustCompile("^"+c.want+"$").Match(got) || out.Len() > 0 {
+			t.Errorf("%+v: the preface is %q, and the log has %q", c, got, out)
 		}
 	}
 }
