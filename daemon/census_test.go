@@ -126,7 +126,6 @@ func TestIntroducedNodeHandsOverItsNameBeforeItsFirstTick(t *testing.T) {
 	})
 }
 
-// The teacher does not dial the student, so no other line of its log names her.
 func TestLogReportsLossAndReturnOfLastPeer(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		logs := func(text string) func() bool {

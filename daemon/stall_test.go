@@ -3,6 +3,7 @@ package daemon_test
 import (
 	"cmp"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -69,8 +70,9 @@ func TestNodeSaysWhyItRejectsItsPeersChain(t *testing.T) {
 		t.Errorf("%+v does not cover %+v", cause, w)
 	}
 	until(t, "b logs the rule", func() bool { return strings.Contains(b.log.String(), "a block breaks a rule") })
-	if log := b.log.String(); strings.Count(log, rule) != 1 {
-		t.Errorf("log: %s", log)
+	lines := regexp.MustCompile("a block breaks a rule.*").FindAllString(b.log.String(), -1)
+	if len(lines) != 1 || !strings.Contains(lines[0], rule) || !strings.Contains(lines[0], "peer="+p2p.Name(a.self)) {
+		t.Errorf("log: %s", b.log)
 	}
 }
 

@@ -1,7 +1,7 @@
 package p2p
 
 import (
-	"cmp"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -54,6 +54,7 @@ type connectedPeer struct {
 type notification struct {
 	peer peer.ID
 	kind notificationKind
+	ip   netip.Addr // only for hasJoined, whose connection may have ended when it is delivered
 }
 
 // notificationKind says how the state of a peer has changed.
@@ -148,9 +149,9 @@ func (cp *connectedPeers) removeConn(c network.Conn) (last, settled bool, useles
 	delete(cp.peers, p)
 	switch {
 	case m.joined && !m.dismissed:
-		cp.queueNotification(notification{p, hasVanished})
+		cp.queueNotification(notification{peer: p, kind: hasVanished})
 	case m.joined:
-		cp.queueNotification(notification{p, hasLeft})
+		cp.queueNotification(notification{peer: p, kind: hasLeft})
 	}
 	if m.identified && !m.speaks {
 		useless = m.uselessReason()
@@ -187,7 +188,7 @@ func (cp *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
 	m := cp.addConnLocked(c)
 	if m.joined && !m.updated {
 		m.updated = true
-		cp.queueNotification(notification{c.RemotePeer(), wasUpdated})
+		cp.queueNotification(notification{peer: c.RemotePeer(), kind: wasUpdated})
 	}
 	m.identified = true
 	cp.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
@@ -235,12 +236,12 @@ func (cp *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 func (cp *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
-		cp.queueNotification(notification{p, hasJoined})
+		cp.queueNotification(notification{peer: p, kind: hasJoined, ip: remoteIP(m.conns[0])})
 		time.AfterFunc(cp.settle, func() { cp.endMeshWait(p, m) })
 	}
 	if m.joined && !m.settled && (m.waited || len(m.meshes) >= cp.topics) {
 		m.settled = true
-		cp.queueNotification(notification{p, hasSettled})
+		cp.queueNotification(notification{peer: p, kind: hasSettled})
 	}
 }
 
@@ -251,7 +252,7 @@ func (cp *connectedPeers) notifyMissedTxs(p peer.ID) {
 	defer cp.mu.Unlock()
 	if m := cp.peers[p]; m != nil && m.joined && !m.missed {
 		m.missed = true
-		cp.queueNotification(notification{p, wasMissed})
+		cp.queueNotification(notification{peer: p, kind: wasMissed})
 	}
 }
 
@@ -305,6 +306,18 @@ func (cp *connectedPeers) settledConn(p peer.ID) (c network.Conn) {
 		}
 	})
 	return c
+}
+
+// remoteIP returns the IP address of the oldest connection to p, or the zero value if there is none.
+func (cp *connectedPeers) remoteIP(p peer.ID) (ip netip.Addr) {
+	cp.withPeer(p, func(m *connectedPeer) { ip = remoteIP(m.conns[0]) })
+	return ip
+}
+
+// remoteIP returns the zero value if a connection has no IP address.
+func remoteIP(c network.Conn) netip.Addr {
+	ip, _ := ipOf(c.RemoteMultiaddr())
+	return ip
 }
 
 // withPeer calls f with the entry of p, if p is connected.
@@ -372,7 +385,7 @@ func (n *Network) handleConnClosed(_ network.Network, c network.Conn) {
 	p := c.RemotePeer()
 	last, settled, useless := n.connected.removeConn(c)
 	if useless != nil { // the peer left before we disconnected it for not speaking our protocol
-		n.logUselessPeer(p, useless)
+		n.logUselessPeer(p, remoteIP(c), useless)
 	}
 	if last {
 		n.dialer.recordClosedConn(c)
@@ -414,6 +427,7 @@ func (n *Network) notifyHandler(what notification) {
 	case hasJoined:
 		n.dialer.setUselessReason(what.peer, nil)
 		n.dialer.recordClaimedAddrs(what.peer, n.host.Peerstore().Addrs(what.peer))
+		n.logPeerChange("connected to a peer", what) // before the lines about its blocks
 		n.handler.Joined(p)
 		if n.cfg.Params != nil {
 			n.tasks.run(func() { n.compareRules(what.peer) })
@@ -424,23 +438,15 @@ func (n *Network) notifyHandler(what notification) {
 	case hasLeft:
 		n.addrBook.setDialBackAddrs(what.peer, nil)
 		n.bans.forgetIP(what.peer)
+		n.logPeerChange("a peer has left", what)
 		n.handler.Left(p, false)
 	case hasVanished:
+		n.logPeerChange("lost a peer", what)
 		n.handler.Left(p, true)
 	case wasMissed:
 		n.handler.Missed(p)
 	case wasUpdated:
 		n.dialer.recordClaimedAddrs(what.peer, n.host.Peerstore().Addrs(what.peer))
 		n.updateDialBackAddrs(what.peer)
-	}
-	n.logPersistentPeerChange(what)
-}
-
-// logPersistentPeerChange logs when a persistent peer connects or disconnects. Other peers do so too often to be
-// logged.
-func (n *Network) logPersistentPeerChange(what notification) {
-	said := map[notificationKind]string{hasJoined: "connected to a peer", hasLeft: "lost a peer", hasVanished: "lost a peer"}[what.kind]
-	if said != "" && n.dialer.hasTarget(func(t *target) bool { return cmp.Or(t.id, t.claimedBy) == what.peer }) {
-		n.log.Info(said, "peer", what.peer, "agent", n.peerUserAgent(what.peer))
 	}
 }

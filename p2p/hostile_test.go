@@ -54,6 +54,9 @@ func TestGenesisMismatchIsLoggedOnce(t *testing.T) {
 	if n := log.count("another network"); n != 1 {
 		t.Errorf("logged %d times", n)
 	}
+	if log.count(Name(b.ID())+" agent=cairn/test ip=127.0.0.1\n") != 1 {
+		t.Errorf("the log does not identify the peer:\n%s", log)
+	}
 	if len(a.Bans()) != 0 {
 		t.Errorf("banned for being of another network: %+v", a.Bans())
 	}

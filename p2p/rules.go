@@ -52,7 +52,7 @@ func (n *Network) compareRules(p peer.ID) {
 	}
 	difference := describeOtherRules(n.cfg.Params, theirs)
 	if n.otherRules.set(p, difference) {
-		n.log.Warn("a peer has other rules: all nodes need the same network file", "peer", p, "rules", difference)
+		n.log.Warn("a peer has other rules: all nodes need the same network file", append(n.LogAttrs(node.Peer(p)), "rules", difference)...)
 	}
 }
 

@@ -81,7 +81,7 @@ func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
 	u := newUser(t)
 	dev, stranger := u.newNode(u.path("dev")), u.node(u.path("one")).address()
 	dev.start("--network", "dev", "--peer", stranger)
-	said := func() int { return strings.Count(dev.process.Log.String(), "another network") }
+	said := func() int { return strings.Count(dev.process.Log.String(), "a peer is on another network") }
 	u.until("the foreign node is recognised", func() bool { return said() > 0 })
 	for range 3 {
 		dev.try("peers", "add", stranger)

@@ -84,6 +84,7 @@ func (s *settings) table(d networkDefaults) []setting {
 // looks up a host name in --listen. It returns the first error, together with the values that are valid.
 func resolveSettings(flags localnode.Flags, d networkDefaults) (s settings, err error) {
 	s.Start.Role = localnode.RoleOf(flags)
+	s.Network.IsPublic = d.isPublic
 	s.Network.IsOpen = d.isPublic || s.Start.Role.InvitesOrJoins()
 	for _, row := range s.table(d) {
 		values := flags[row.name]

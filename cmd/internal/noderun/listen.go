@@ -18,6 +18,7 @@ func (s Setup) P2PConfig() p2p.Config {
 	cfg := p2p.Config{
 		Listen: n.Listen, Peers: n.Peers, MaxPeers: n.MaxPeers, LAN: n.LAN, DHT: n.DHT, NAT: n.NAT, Agent: s.userAgent(),
 		AddrBook: p2p.FileStorage(filepath.Join(s.Dir, datadir.Peers)), Bans: p2p.FileStorage(filepath.Join(s.Dir, datadir.Bans)),
+		HideIPs: n.IsPublic,
 	}
 	if !s.InLab { // a lab gives all its nodes one network file
 		cfg.Params = s.Params
