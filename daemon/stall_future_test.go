@@ -34,6 +34,15 @@ func (tn *testNode) wantFutureCause(code string, parts ...string) {
 	}
 }
 
+// wantLoggedStall checks that the log and the metrics report a fault.
+func (tn *testNode) wantLoggedStall(code string) {
+	tn.t.Helper()
+	value, _ := tn.counts("cairn_stall", "code", code, "fault", "true")
+	if value != 1 || strings.Count(tn.log.String(), `level=WARN msg="held up" code=`+code) != 1 {
+		tn.t.Errorf("the metric is %v, and the log says:\n%s", value, tn.log)
+	}
+}
+
 // joinWithFutureBlock starts a node that mines a block while its clock is ahead. The clock is then corrected.
 func (v *virtual) joinWithFutureBlock(ahead time.Duration) *testNode {
 	clock := newClock(ahead)
@@ -52,6 +61,7 @@ func TestCauseNamesBestBlockInFutureOnBothSides(t *testing.T) {
 		time.Sleep(time.Minute) // virtual time in which each node sees the other one lag
 		ann.wantFutureCause(stall.Clock, "for 4 min", "`cairn help troubleshooting`")
 		ben.wantFutureCause(stall.PeerClock, "for 4 min")
+		ben.wantLoggedStall(stall.PeerClock)
 		if text := ben.cause().Text; strings.Contains(text, "troubleshooting") {
 			t.Errorf("the cures of the manual would not help ben: %s", text)
 		}
@@ -59,6 +69,10 @@ func TestCauseNamesBestBlockInFutureOnBothSides(t *testing.T) {
 		v.within(5*time.Minute, "ben accepts the block", sameTip(ann, ben))
 		for _, n := range v.nodes {
 			v.within(time.Minute, "the cause ends", func() bool { return n.cause().Code == "" })
+		}
+		v.within(time.Minute, "ben logs the end", func() bool { return strings.Contains(ben.log.String(), "no longer held up") })
+		if _, found := ben.counts("cairn_stall"); found {
+			t.Error("the metric outlasts the stall")
 		}
 	})
 }

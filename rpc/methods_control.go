@@ -80,7 +80,7 @@ type Due struct {
 func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 	s, local, pool := v.tip.State, c.Network.Local(), c.Node.PoolInfo()
 	votes, final := c.finalityStatus(v)
-	cause, shared := c.diagnose(s.ID)
+	cause, shared, _ := Diagnose(c.Node, s.ID) // getstatus must also answer while the node is stopping
 	warnings, covered := c.warningsBeside(cause)
 	mining := c.miningStatus(s)
 	return &Status{

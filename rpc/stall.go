@@ -84,22 +84,21 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 	return f
 }
 
-// diagnose returns the fields Stall and SharedHeight of a Status. Both are nil if the node cannot be examined, because
-// getstatus must also answer while it is stopping.
-func (c *call) diagnose(tip chain.Hash) (cause *Stall, sharedHeight *uint64) {
-	conditions, err := c.Node.Conditions(tip)
+// Diagnose returns the fields Stall and SharedHeight of a node's Status at a tip.
+func Diagnose(n Node, tip chain.Hash) (cause *Stall, sharedHeight *uint64, err error) {
+	conditions, err := n.Conditions(tip)
 	if err != nil {
-		return nil, nil
+		return nil, nil, err
 	}
-	info, err := agreement(tip, KindBlock, c.Node.BlockAgreement)
+	info, err := agreement(tip, KindBlock, n.BlockAgreement)
 	if err != nil {
-		return nil, nil
+		return nil, nil, err
 	}
 	info.Conditions = conditions
 	if info.Basis != nil && info.Basis.Isolated {
 		sharedHeight = &info.Basis.SharedHeight
 	}
-	return info.StallOfNode(), sharedHeight
+	return info.StallOfNode(), sharedHeight, nil
 }
 
 // explainMissingBody replaces the error for a block without a body, if the node has dropped the body as invalid.

@@ -66,7 +66,7 @@ func node(t *testing.T) prometheus.Gatherer {
 // Of what has labels that only events bring, a quiet node shows nothing yet.
 var eventful = map[string]bool{
 	"cairn_verdicts_total": true, "cairn_validation_seconds": true, "cairn_mempool_changes_total": true, "cairn_network_bytes_total": true,
-	"cairn_chain_landmark": true,
+	"cairn_chain_landmark": true, "cairn_stall": true,
 }
 
 var named = regexp.MustCompile(`\b(?:cairn|go|process|libp2p)_[a-z0-9_]+`)

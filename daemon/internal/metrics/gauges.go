@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/converge/stall"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/ownblocks"
 	"cairn/daemon/internal/timeline"
@@ -27,6 +28,7 @@ type Gauges struct {
 	Params  *chain.Params
 	Loop    *eventloop.Loop
 	Network *p2p.Network
+	Stall   func() *stall.Cause                        // returns nil unless the node is held up
 	Store   interface{ FlushStats() store.FlushStats } // may also be a Sizer
 	Miner   func() miner.Status
 	Own     func() ownblocks.Summary
@@ -48,6 +50,7 @@ func (g Gauges) Collect(out chan<- prometheus.Metric) {
 	})
 	g.emitChain(tell)
 	g.emitBlockAtEachMinute(tell)
+	g.emitStall(tell)
 	g.emitPeers(tell)
 	g.emitTraffic(tell)
 	g.emitFinality(tell)
@@ -194,6 +197,14 @@ func branchesOf(n eventloop.Chain) (tips map[string]int, stale int) {
 func float(n *big.Int) float64 {
 	f, _ := n.Float64()
 	return f
+}
+
+// emitStall omits the peers that a cause names, because they could create any number of labels.
+func (g Gauges) emitStall(tell teller) {
+	if cause := g.Stall(); cause != nil {
+		tell.gauge("stall", "1 while the node is held up, with the code of the cause; otherwise absent. A healthy network has no faults.",
+			1, "code", cause.Code, "fault", strconv.FormatBool(cause.IsFault()))
+	}
 }
 
 func (g Gauges) emitPeers(tell teller) {

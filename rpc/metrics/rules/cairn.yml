@@ -68,6 +68,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no peers"
           description: "Its depths are the word of one node. Give it a peer with --peer or `cairn peers add`."
+      - alert: CairnHeldUp
+        expr: cairn_stall{fault="true"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is held up: {{ $labels.code }}"
+          description: "`cairn status` and the node's log give the cause and its remedy, and name the peers."
       # The remaining alerts concern only networks with validators.
       - alert: CairnFinalityStalled
         expr: cairn_finality_stalled == 1 unless cairn_finality_halted == 1

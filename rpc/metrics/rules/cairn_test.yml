@@ -30,6 +30,7 @@ tests:
       - {eval_time: 12m, alertname: CairnSilent, exp_alerts: []}
       - {eval_time: 5m, alertname: CairnDeepReorganisation, exp_alerts: []}
       - {eval_time: 12m, alertname: CairnNoPeers, exp_alerts: []}
+      - {eval_time: 12m, alertname: CairnHeldUp, exp_alerts: []}
   - name: nobody mines
     interval: 15s
     input_series:
@@ -79,3 +80,12 @@ tests:
       - {series: 'cairn_peers{instance="a", direction="out"}', values: '0x60'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="CairnNoPeers", alertstate="firing"})', eval_time: 3m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: a's peer has a wrong clock for six minutes, b's peer is away for one, and c has no miner
+    interval: 15s
+    input_series:
+      - {series: 'cairn_stall{instance="a", code="peer_clock", fault="true"}', values: '1x24 stale'}
+      - {series: 'cairn_stall{instance="b", code="peer_away", fault="true"}', values: '_x8 1x4 stale'}
+      - {series: 'cairn_stall{instance="c", code="no_miner", fault="false"}', values: '1x60'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="CairnHeldUp", alertstate="firing"}', eval_time: 3m, exp_samples: [{labels: 'ALERTS{alertname="CairnHeldUp", alertstate="firing", code="peer_clock", fault="true", instance="a", severity="warning"}', value: 1}]}
+      - {expr: 'ALERTS{alertname="CairnHeldUp", alertstate="firing"}', eval_time: 7m, exp_samples: []}
