@@ -11,6 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/metrics"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"golang.org/x/time/rate"
 )
 
 // Traffic holds numbers of bytes received and sent since the node started.
@@ -118,6 +119,7 @@ type gossipTracer struct {
 	meshes     meshes
 	topicNames map[string]string // maps the full name of a topic to tx, block, tip or votes
 	log        *slog.Logger
+	signers    *rate.Limiter // limits the warnings of signed messages, which each new connection can cause
 
 	mu    sync.Mutex
 	bytes map[string]Traffic // guarded by mu; the key is tx, block, tip or votes
@@ -125,6 +127,7 @@ type gossipTracer struct {
 
 func newGossipTracer(r *connectedPeers, names []string, log *slog.Logger) *gossipTracer {
 	t := &gossipTracer{connected: r, topicNames: map[string]string{}, log: log, bytes: map[string]Traffic{}}
+	t.signers = rate.NewLimiter(rate.Every(peerLineEvery), peerLineBurst)
 	for i, what := range []string{"tx", "block", "tip", "votes"}[:len(names)] {
 		t.topicNames[names[i]] = what
 		t.bytes[what] = Traffic{}
@@ -153,7 +156,7 @@ func (t *gossipTracer) RejectMessage(m *pubsub.Message, why string) {
 			t.connected.notifyMissedTxs(from)
 		}
 	case pubsub.RejectUnexpectedSignature, pubsub.RejectUnexpectedAuthInfo:
-		if t.connected.markSignsGossip(from) {
+		if t.connected.markSignsGossip(from) && t.signers.Allow() {
 			t.log.Warn("a peer signs its gossip messages, so all nodes drop them: it must set "+SigningCure, "peer", from)
 		}
 	}
