@@ -14,12 +14,16 @@ import (
 	"cairn/cmd/internal/noderun"
 )
 
-// openTestLogs returns a node with logs in the given format, and its standard error.
+// openTestLogs returns a node with logs in the given format, and what it writes to standard error after its first
+// record, which the time zone may precede.
 func openTestLogs(t *testing.T, format string) (*foreground, *noderun.Logs, *bytes.Buffer) {
 	t.Helper()
 	o, cmd, out := new(foreground), &cobra.Command{}, new(bytes.Buffer)
 	cmd.SetErr(out)
-	return o, o.openLogs(cmdutil.NewEnv(cmd), settings{isLogJSON: format == "json"}), out
+	logs := o.openLogs(cmdutil.NewEnv(cmd), settings{isLogJSON: format == "json"})
+	logs.Node().Info("first")
+	out.Reset()
+	return o, logs, out
 }
 
 func TestStartWarningsAreTheSameInBothLogFormats(t *testing.T) {
@@ -43,6 +47,18 @@ func TestLogsEscapeControlCharacters(t *testing.T) {
 		l.Node().Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
 		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
 			t.Errorf("%q", s)
+		}
+	}
+}
+
+func TestLogsKeepNamesInJSONWhateverTheLocale(t *testing.T) {
+	t.Setenv("LC_ALL", "de_DE.ISO-8859-1")
+	for format, want := range map[string]string{"text": "ann's", "json": "ann’s"} {
+		_, l, out := openTestLogs(t, format)
+		l.Node().Info("new block", "from", "ann’s")
+		var shown strings.Builder
+		if err := printLog(&cmdutil.Env{Out: &shown}, out.String()); err != nil || !strings.Contains(shown.String(), want) {
+			t.Errorf("%s: %q is shown as %q: %v", format, out, shown.String(), err)
 		}
 	}
 }
