@@ -23,8 +23,9 @@ import (
 
 var nightSeeds = flag.Int("night-seeds", 2, "the number of random nights of TestAccountAndLogAgreeWithBlocks")
 
-// Three miners make blocks in every way, fork and rejoin. After each event, their accounts must agree with a count from
-// the stored blocks, and in the end their logs. A seed repeats the events, but not the miners' luck.
+// Three miners make blocks in every way, fork and rejoin, while other nodes come and go. After each event, their
+// accounts must agree with a count from the stored blocks, and in the end their logs. A seed repeats the events, but
+// not the miners' luck.
 func TestAccountAndLogAgreeWithBlocks(t *testing.T) {
 	seeds := *nightSeeds
 	if testing.Short() {
@@ -36,7 +37,7 @@ func TestAccountAndLogAgreeWithBlocks(t *testing.T) {
 				n := newNight(t, uint64(seed))
 				events := []func(*nightMiner){
 					n.generateBurst, n.submitShares, n.mineTogether, n.submitSideBranch, n.submitChildFirst,
-					n.toggleNetwork, n.ruleOutOrRestore, n.ruleOutOrRestore, n.payFee,
+					n.toggleNetwork, n.ruleOutOrRestore, n.ruleOutOrRestore, n.payFee, n.visit,
 				}
 				for range 40 {
 					events[n.r.IntN(len(events))](n.miners[n.r.IntN(len(n.miners))])
@@ -48,6 +49,7 @@ func TestAccountAndLogAgreeWithBlocks(t *testing.T) {
 				}
 				for _, m := range n.miners {
 					m.checkLog()
+					m.checkPeersInLog()
 				}
 			})
 		})
@@ -67,6 +69,7 @@ type nightMiner struct {
 	*testNode
 	disk                    *listingStore
 	builtIn, stratum, other chain.Address
+	peerCount               *peerCounter
 	isOffline               bool
 	ruledOut                *chain.Hash
 }
@@ -103,6 +106,7 @@ func newNight(t *testing.T, seed uint64) *night {
 		m.testNode = n.join(func(cfg daemon.Config) daemon.Config {
 			m.disk = &listingStore{Store: cfg.Store, blocks: map[chain.Hash]*chain.Block{}}
 			cfg.Store, cfg.Pay = m.disk, &m.builtIn
+			m.peerCount = countPeers(&cfg)
 			cfg.HashRate = 12 // six blocks a second
 			return cfg
 		})
