@@ -105,7 +105,8 @@ func TestPeerLogAccountsForEveryChangeWithinItsLimits(t *testing.T) {
 			if most := allLinesBurst + int(took/allLinesEvery+took/omittedEvery) + 1; changes != want || len(lines) > most {
 				t.Errorf("%d peers: %d lines stand for %d changes, want at most %d for %d", peers, len(lines), changes, most, want)
 			}
-			if c.pass(peerLineBurst * peerLineEvery * 2); len(c.recent) > 0 {
+			c.pass(peerLineBurst * peerLineEvery * 2)
+			if len(c.recent) > 0 {
 				t.Errorf("%d quiet peers are remembered", len(c.recent))
 			}
 		}

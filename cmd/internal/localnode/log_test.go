@@ -22,11 +22,11 @@ func openLog(t *testing.T, limit int64, preface func(int) []byte) (Node, *Bounde
 	return n, n.BoundLog(f, limit, preface)
 }
 
-// A file has five lines, so a slow follower finds the new one shorter than the old one, as long, or longer.
+// A file has five lines, so a slow follower finds the new one shorter than the old one, or as long.
 func TestLogIsBoundedAndFollowedWithoutLoss(t *testing.T) {
 	const limit, lineSize = 40, 8
 	n, log := openLog(t, limit, noPreface)
-	followers, followed := make([]LogReader, 6), make([]string, 6)
+	followers, followed := make([]LogReader, 5), make([]string, 5)
 	written := ""
 	for i := range 61 {
 		line := fmt.Sprintf("line %02d\n", i)
@@ -59,7 +59,8 @@ func TestLogReaderReturnsEachKeptLineOnce(t *testing.T) {
 	for _, step := range []struct{ name, older, log, want string }{
 		{"between the copy and the truncation", "a\nb\n", "a\nb\n", "a\nb\n"},
 		{"half a line", "a\nb\n", "c\nd", "c\n"},
-		{"two rotations", "e\nf\ng\n", "h\ni\n", "e\nf\ng\nh\ni\n"},
+		{"the new log has outgrown the old position", "c\nd\ne\n", "f\ng\n", "d\ne\nf\ng\n"},
+		{"two rotations", "h\n", "i\n", "h\ni\n"},
 	} {
 		if older, _ := os.ReadFile(n.olderLogPath()); string(older) != step.older {
 			testfile.Write(t, n.olderLogPath(), step.older)
