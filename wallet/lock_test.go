@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -109,4 +110,33 @@ func TestLockOutlastsSeveralRemotePayments(t *testing.T) {
 		time.AfterFunc(19*time.Second, func() { _ = release() })
 		next(t, mine, wallet.Change)
 	})
+}
+
+// Five programs queue for the lock, and each keeps it for 15 s. If one keeps it for a minute, the rest give up.
+func TestLockWaitsWhileItChangesHands(t *testing.T) {
+	path := create(t, "dev", about).Path()
+	for turn, want := range map[time.Duration]int32{15 * time.Second: 0, time.Minute: 4} {
+		synctest.Test(t, func(t *testing.T) {
+			var g errgroup.Group
+			var refused atomic.Int32
+			for range 5 {
+				w := open(t, path)
+				g.Go(func() error {
+					release, err := w.Lock(t.Context())
+					if errors.Is(err, wallet.ErrInUse) {
+						refused.Add(1)
+						return nil
+					}
+					if err != nil {
+						return err
+					}
+					time.Sleep(turn)
+					return release()
+				})
+			}
+			if err := g.Wait(); err != nil || refused.Load() != want {
+				t.Errorf("turns of %v: %d programs gave up, want %d: %v", turn, refused.Load(), want, err)
+			}
+		})
+	}
 }
