@@ -170,6 +170,7 @@ func (p *payer) buildFrom(out chain.Output, height uint64, groups ...[]chain.Coi
 		if tx, _, err = wallet.Build(r); err == nil {
 			break
 		}
+		r.FewestInputs = true // the other groups are unconfirmed, and a further input could exceed the limits on ancestors
 	}
 	return tx, err
 }

@@ -13,6 +13,9 @@ const maxTries = 100_000
 // for three inputs at the minimum relay fee, so that a wallet spends its small coins while that is cheap.
 const consolidationBudget = 420
 
+// BuriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
+const BuriedDepth = 100
+
 // selectCoins selects the coins for a payment that must pay the given amount besides the fee for its size. It takes
 // the largest coins, and exchanges the rewards among them for older coins. It prefers the cheapest selection without
 // change that branch and bound finds, unless that costs over consolidationBudget more, or spends a newer reward.
@@ -24,8 +27,9 @@ func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coi
 	}
 	s := coinSearch{r: r, due: due, coins: coins, tries: maxTries, maxFee: chain.MaxAmount}
 	if err == nil {
-		need := due + r.feeForSize(r.txSize(len(plain), len(r.To)))
-		plain = avoidYoungRewards(coins, len(plain), func(older []chain.Coin) bool { return cappedSum(0, older) >= need })
+		plain = r.avoidYoungRewards(coins, len(plain), 0, func(older []chain.Coin) bool {
+			return cappedSum(0, older) >= due+r.feeForSize(r.txSize(len(older), len(r.To)))
+		})
 		s.coins = withoutRewardsAbove(coins, newestReward(plain))
 		s.maxFee = r.selectionCost(plain, due) + consolidationBudget
 	}
@@ -36,31 +40,41 @@ func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coi
 }
 
 // avoidYoungRewards returns the first n coins, but exchanges the rewards among them for the oldest coins with which
-// isEnough still holds. coins must be sorted by value, largest first.
+// isEnough still holds. If a reward remains that is not buried, it takes one coin more, provided that the newest reward
+// is then older. coins must be sorted by value, largest first. spent is the number of the transaction's other inputs.
 //
 // Fees tend to make the newest reward the largest coin. A fork that undoes a reward rules out the payments that spend
 // it, whereas the payment that has created any other coin returns to the mempool.
-func avoidYoungRewards(coins []chain.Coin, n int, isEnough func([]chain.Coin) bool) []chain.Coin {
-	best := coins[:n]
-	for low, high := uint64(0), newestReward(best); low < high; {
-		middle := low + (high-low)/2
-		if older := exchangeRewardsAbove(coins, n, middle); len(older) == n && isEnough(older) {
-			best = older
-			high = middle
-		} else {
-			low = middle + 1
+func (r *Request) avoidYoungRewards(coins []chain.Coin, n, spent int, isEnough func([]chain.Coin) bool) []chain.Coin {
+	largest, others := coins[:n], coins[n:]
+	best := largest
+	lowerNewestReward := func(count int) {
+		for low, high := uint64(0), newestReward(best); low < high; {
+			middle := low + (high-low)/2
+			older := fillWithOlder(withoutRewardsAbove(largest, middle), others, count, middle)
+			if len(older) == count && isEnough(older) {
+				best = older
+				high = middle
+			} else {
+				low = middle + 1
+			}
 		}
+	}
+	lowerNewestReward(n)
+	isYoung := newestReward(best)+BuriedDepth > r.Height
+	hasRoom := r.txSize(spent+n+1, len(r.To)+1) <= r.maxSize()
+	if isYoung && hasRoom && !r.FewestInputs {
+		lowerNewestReward(n + 1)
 	}
 	return best
 }
 
-// exchangeRewardsAbove returns the first n coins, but exchanges the rewards above a height for the next coins that are
-// not above it. If there are too few of these, it returns fewer coins.
-func exchangeRewardsAbove(coins []chain.Coin, n int, height uint64) []chain.Coin {
-	selected := withoutRewardsAbove(coins[:n], height)
-	for i := n; i < len(coins) && len(selected) < n; i++ {
-		if coins[i].Height <= height {
-			selected = append(selected, coins[i])
+// fillWithOlder appends the first of the other coins that are not above a height, until count coins are selected or
+// none is left.
+func fillWithOlder(selected, others []chain.Coin, count int, height uint64) []chain.Coin {
+	for i := 0; i < len(others) && len(selected) < count; i++ {
+		if others[i].Height <= height {
+			selected = append(selected, others[i])
 		}
 	}
 	return selected

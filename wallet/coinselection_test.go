@@ -87,14 +87,16 @@ func TestBuildSpendsOlderCoinsInsteadOfYoungRewards(t *testing.T) {
 		want   []uint64
 	}{
 		{"the oldest reward", nil, chain.CRN, []uint64{3}},
-		{"the oldest that is enough", nil, subsidy, []uint64{5}},
+		{"two older ones", nil, subsidy, []uint64{3, 4}},
 		{"the two oldest", nil, 70 * chain.CRN, []uint64{3, 4}},
-		{"no further coin", nil, subsidy + 10_000, []uint64{90}},
+		{"one coin more", nil, 2*subsidy + 10_000, []uint64{3, 4, 5}},
+		{"not two coins more", []chain.Coin{reward(89, 101*chain.CRN)}, 2*subsidy + 10_000, []uint64{89}},
+		{"older change as the further coin", []chain.Coin{received(2, 2*chain.CRN)}, subsidy, []uint64{2, 3}},
 		{"older change", []chain.Coin{received(2, 2*chain.CRN)}, chain.CRN, []uint64{2}},
 		{"no younger change", []chain.Coin{received(6, 2*chain.CRN)}, chain.CRN, []uint64{3}},
 		{"a larger coin of any age", []chain.Coin{received(95, 60*chain.CRN)}, chain.CRN, []uint64{95}},
 		{"a larger coin and the oldest reward", []chain.Coin{received(95, 60*chain.CRN)}, 101 * chain.CRN, []uint64{3, 95}},
-		{"no young reward to avoid change", []chain.Coin{reward(89, subsidy+exact)}, subsidy, []uint64{5}},
+		{"no young reward to avoid change", []chain.Coin{reward(89, subsidy+exact)}, subsidy, []uint64{3, 4}},
 		{"none beside a larger coin", []chain.Coin{received(95, 60*chain.CRN)}, subsidy + 20_000 - exact, []uint64{95}},
 	} {
 		list := slices.Concat(mined, c.others)
@@ -105,34 +107,63 @@ func TestBuildSpendsOlderCoinsInsteadOfYoungRewards(t *testing.T) {
 	}
 }
 
-// The test tries every subset of the rewards. The amount ends in half a CRN, so that every payment has change.
+// 714 inputs would not fit into one transaction.
+func TestBuildSpendsYoungRewardIfFurtherCoinDoesNotFit(t *testing.T) {
+	list := append(equalCoins(720, chain.CRN), coin(720, chain.CRN+chain.CRN/2))
+	list[720].Coinbase, list[720].Height = true, 90
+	for amount, want := range map[chain.Amount]uint64{712: 1, 713: 90} {
+		tx, s := build(t, wallet.Request{Coins: list, Height: 100, To: pay(amount * chain.CRN), FeeRate: 1000})
+		if newest := slices.Max(heightsOf(tx, list)); s.Inputs != 713 || newest != want {
+			t.Errorf("%d CRN: %d inputs up to block %d, want 713 up to block %d", amount, s.Inputs, newest, want)
+		}
+	}
+}
+
+// The test tries every subset of the rewards, some of which include fees. The amount is a multiple of the subsidy, or
+// half of it less, so that every payment has change. The rewards lie on both sides of wallet.BuriedDepth.
 func TestBuildFindsOldestAmongFewestRewards(t *testing.T) {
+	const subsidy = 50 * chain.CRN
 	rapid.Check(t, func(t *rapid.T) {
-		var list []chain.Coin
-		var total chain.Amount
-		for i, value := range rapid.SliceOfN(rapid.Uint64Range(1, 9), 1, 8).Draw(t, "rewards in CRN") {
-			list = append(list, reward(i+1, chain.Amount(value)*chain.CRN))
-			total += chain.Amount(value)
+		r := wallet.Request{
+			Params: params, Change: change, FeeRate: 1000,
+			Height: rapid.Uint64Range(95, 110).Draw(t, "height"), FewestInputs: rapid.Bool().Draw(t, "fewest inputs"),
 		}
-		amount := chain.Amount(rapid.Uint64Range(1, uint64(total)).Draw(t, "CRN"))*chain.CRN - chain.CRN/2
-		fewest, newest := len(list)+1, 0
-		for set := uint(1); set < 1<<len(list); set++ { // in ascending order of the newest reward
-			var have chain.Amount
-			for i, c := range list {
-				have += c.Value * chain.Amount(set>>i&1)
-			}
-			if have > amount && bits.OnesCount(set) < fewest {
-				fewest, newest = bits.OnesCount(set), bits.Len(set)
-			}
+		fees := rapid.SampledFrom([]chain.Amount{0, 0, 10_000, chain.CRN, 30 * chain.CRN, 110 * chain.CRN})
+		for i, fee := range rapid.SliceOfN(fees, 2, 8).Draw(t, "fees") {
+			r.Coins = append(r.Coins, reward(i+1, subsidy+fee))
 		}
-		tx, _, err := wallet.Build(wallet.Request{Params: params, Coins: list, Height: 100, To: pay(amount), Change: change, FeeRate: 1000})
+		amount := chain.Amount(rapid.IntRange(1, 2*len(r.Coins)-1).Draw(t, "half subsidies")) * subsidy / 2
+		r.To = pay(amount)
+		newest := oldestSufficientRewards(r.Coins, amount)
+		count := slices.IndexFunc(newest, func(height uint64) bool { return height > 0 })
+		isYoung := r.Height-newest[count] < 100
+		if isYoung && !r.FewestInputs && count < len(r.Coins) && newest[count+1] < newest[count] {
+			count++
+		}
+		tx, _, err := wallet.Build(r)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := heightsOf(tx, list); len(got) != fewest || slices.Max(got) != uint64(newest) {
-			t.Fatalf("spends the rewards of the blocks %v, want %d up to block %d", got, fewest, newest)
+		if got := heightsOf(tx, r.Coins); len(got) != count || slices.Max(got) != newest[count] {
+			t.Fatalf("spends the rewards of the blocks %v, want %d up to block %d", got, count, newest[count])
 		}
 	})
+}
+
+// oldestSufficientRewards returns, for each number of rewards, the lowest height up to which that many exceed an
+// amount, or 0 if none do. The rewards are those of the blocks 1, 2 and so on.
+func oldestSufficientRewards(list []chain.Coin, amount chain.Amount) []uint64 {
+	newest := make([]uint64, len(list)+1)
+	for set := uint(1); set < 1<<len(list); set++ { // in ascending order of the newest reward
+		var have chain.Amount
+		for i, c := range list {
+			have += c.Value * chain.Amount(set>>i&1)
+		}
+		if count := bits.OnesCount(set); have > amount && newest[count] == 0 {
+			newest[count] = uint64(bits.Len(set))
+		}
+	}
+	return newest
 }
 
 // BenchmarkBuildFromManyRewards pays from as many rewards as `cairn send` lists at most. Every tenth includes fees.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
@@ -44,6 +45,10 @@ type Request struct {
 	// AncestorFee is added to the fee, so that miners also take the unconfirmed payments that created the coins (child
 	// pays for parent). BuildAll adds it to its first payment.
 	AncestorFee chain.Amount
+
+	// FewestInputs forbids the further input with which Build may avoid a young reward. Set it if the payment would
+	// otherwise exceed a limit on its fee, or on its size together with unconfirmed ancestors.
+	FewestInputs bool
 }
 
 // maxSize returns the size in bytes of the largest transaction that the network's mempools accept.
@@ -106,8 +111,9 @@ func (e *NotEnough) Unwrap() error { return ErrNotEnough }
 // Build selects coins for a payment and returns the unsigned transaction. The fee is exact, because all signatures
 // have the same length. Build omits the change output if spending it would cost at least its value; the excess then
 // goes to the miner. It prefers coins that need no change, if they cost at most 420 grains more than the largest coins.
-// In place of a reward, which a fork can undo, it takes the oldest coin that needs no further one. Build is a pure
-// function: equal requests result in equal transactions. If the coins are not sufficient, the error is a *NotEnough.
+// In place of rewards, which a fork can undo, it takes the oldest coins that are enough. If the newest reward is less
+// than BuriedDepth deep, it spends one coin more where that makes it older. Build is a pure function: equal requests
+// result in equal transactions. If the coins are not sufficient, the error is a *NotEnough.
 func Build(r Request) (*chain.Tx, Summary, error) {
 	due, err := r.validateAndSumOutputs()
 	if err != nil {
@@ -156,9 +162,15 @@ func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 	case r.FeeRate > MaxFeeRate:
 		return 0, fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", r.FeeRate, MaxFeeRate)
 	case r.txSize(1, len(r.To)+1) > r.maxSize():
-		return 0, fmt.Errorf("%d outputs do not fit into one transaction of %d bytes: make several payments", len(r.To), r.maxSize())
+		return 0, fmt.Errorf("%d outputs do not fit into one transaction, which has room for at most %d: make several payments",
+			len(r.To), r.maxOutputs())
 	}
 	return r.sumOutputs()
+}
+
+// maxOutputs returns the maximum number of outputs beside one input and the change.
+func (r *Request) maxOutputs() int {
+	return sort.Search(r.maxSize(), func(n int) bool { return r.txSize(1, n+2) > r.maxSize() })
 }
 
 func (r *Request) sumOutputs() (due chain.Amount, err error) {

@@ -211,7 +211,7 @@ func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 		{"all and an amount", "not both", wallet.Request{All: true, To: pay(1)}},
 		{"long memo", "81 bytes is too long: 80", wallet.Request{To: pay(1), Memo: make([]byte, 81)}},
 		{"dear", "give a lower one", wallet.Request{To: pay(1), FeeRate: wallet.MaxFeeRate + 1}},
-		{"crowd", "several payments", wallet.Request{To: make([]chain.Output, 2500)}},
+		{"crowd", "at most 2495: make several payments", wallet.Request{To: make([]chain.Output, 2500)}},
 	} {
 		c.r.Params, c.r.Coins = params, rich
 		if c.r.Change == (chain.Address{}) {

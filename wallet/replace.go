@@ -25,6 +25,9 @@ type Replacement struct {
 	// AncestorFee is added to the fee that FeeRate asks for; see Request.AncestorFee.
 	AncestorFee chain.Amount
 
+	// FewestInputs forbids a further input that only avoids a young reward; see Request.FewestInputs.
+	FewestInputs bool
+
 	Coins  []chain.Coin  // more coins owned by the wallet, which are spent if the change is not sufficient; must not include outputs of Tx
 	Params *chain.Params // rules of the network; required
 	Height uint64        // height of the next block, which is the first one that can contain the replacement
@@ -34,10 +37,10 @@ type Replacement struct {
 
 // Replace returns an unsigned transaction that replaces another one in the mempool. The new transaction spends the
 // same coins, so only one of the two can be confirmed. Unless Cancel is set, it has the same outputs, and the higher
-// fee is taken from the change, then from as few more coins as possible; like Build, it avoids young rewards. The fee
-// is at least the minimum that mempools accept, which is the sum of all replaced fees plus Step for its own size
-// (BIP125, rules 3 and 4). The fee rate is higher than that of the old transaction. If the coins are not sufficient,
-// the error is a *NotEnough.
+// fee is taken from the change, then from as few more coins as possible. Like Build, it spends one more if that avoids
+// a young reward. The fee is at least the minimum that mempools accept, which is the sum of all replaced fees plus Step
+// for its own size (BIP125, rules 3 and 4). The fee rate is higher than that of the old transaction. If the coins are
+// not sufficient, the error is a *NotEnough.
 func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if r.Params == nil {
 		return nil, Summary{}, errNoParams
@@ -70,7 +73,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 				"wait until the payment is in a block, or cancel it", base.maxSize())
 		}
 		if isEnough(usable[:n]) {
-			tx, change, _ := r.buildTx(&base, slices.Concat(old, avoidYoungRewards(usable, n, isEnough)))
+			tx, change, _ := r.buildTx(&base, slices.Concat(old, base.avoidYoungRewards(usable, n, len(old), isEnough)))
 			return tx, summarize(tx, change), nil
 		}
 	}
@@ -81,7 +84,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 func (r *Replacement) toRequest() Request {
 	base := Request{
 		Params: r.Params, Coins: r.Coins, Height: r.Height, Change: r.Change,
-		FeeRate: r.FeeRate, Memo: r.Tx.Memo, Draw: r.Draw,
+		FeeRate: r.FeeRate, Memo: r.Tx.Memo, Draw: r.Draw, FewestInputs: r.FewestInputs,
 	}
 	if r.Cancel {
 		base.Memo = nil

@@ -116,6 +116,22 @@ func TestReplacementAddsOldestRewardThatPaysFee(t *testing.T) {
 	}
 }
 
+// Neither of the small coins pays the higher fee alone.
+func TestReplacementAddsOneCoinMoreToAvoidYoungReward(t *testing.T) {
+	_, r := waiting(t, 3*chain.CRN, 3*chain.CRN+fee(1000, chain.TxSize(1, 1, 4)))
+	r.Coins = []chain.Coin{received(2, 300), received(3, 300), reward(90, 50*chain.CRN)}
+	for _, c := range []struct {
+		height uint64
+		fewest bool
+		want   []uint64
+	}{{189, false, []uint64{2, 3}}, {190, false, []uint64{90}}, {189, true, []uint64{90}}} {
+		r.Height, r.FewestInputs = c.height, c.fewest
+		if tx, _ := replace(t, r); !slices.Equal(heightsOf(tx, r.Coins), c.want) {
+			t.Errorf("%+v: adds the coins of the blocks %v", c, heightsOf(tx, r.Coins))
+		}
+	}
+}
+
 // The largest payment has no room for another coin, but can be cancelled.
 func TestMaximumSizePaymentCannotAddInputButCanBeCancelled(t *testing.T) {
 	many := equalCoins(713, chain.CRN)

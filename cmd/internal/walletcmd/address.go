@@ -115,10 +115,10 @@ func customerAddress(env *cmdutil.Env, w *wallet.Wallet, p *chain.Params) (chain
 		return a, err
 	case limit.Own == nil:
 		return a, fmt.Errorf("%w: try again once a payment to one of them is %d blocks deep, or use another wallet",
-			err, walletview.BuriedDepth)
+			err, wallet.BuriedDepth)
 	default:
 		return a, fmt.Errorf("%w: pay any amount to the wallet's own address %s, and try again once that payment is %d blocks deep",
-			err, p.FormatAddress(*limit.Own), walletview.BuriedDepth)
+			err, p.FormatAddress(*limit.Own), wallet.BuriedDepth)
 	}
 }
 

@@ -228,6 +228,7 @@ func (s *spender) replacementParams(old original) (wallet.Replacement, error) {
 	r, err := s.newPaymentRequest()
 	return wallet.Replacement{
 		Tx: old.tx, Back: s.outputThatPaysFee(old.tx),
+		FewestInputs: len(s.unconfirmedParents(old.tx)) > 0, // the mempool limits their size together with the replacement
 		Leaving: chain.Amount(old.entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
 		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
 	}, err
@@ -257,7 +258,12 @@ func (s *spender) buildReplacement(r wallet.Replacement) (*chain.Tx, *replacemen
 		}
 	}
 	result := s.describeReplacement(r, sum)
-	return tx, result, s.checkFee(result.Fee, cmp.Or(result.Amount, result.Change)) // a cancellation pays only change
+	err = s.checkFee(result.Fee, cmp.Or(result.Amount, result.Change)) // a cancellation pays only change
+	if err != nil && !r.FewestInputs {
+		r.FewestInputs = true
+		return s.buildReplacement(r)
+	}
+	return tx, result, err
 }
 
 // describeUnchanged describes the payment that r would replace, as a replacement of itself.

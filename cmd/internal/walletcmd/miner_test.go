@@ -111,19 +111,60 @@ func TestBumpTakesFeeFromCombinedCoins(t *testing.T) {
 	}
 }
 
-// A fee makes the newest mature reward the largest. A fork undoes it, along with the payment's block.
+// Fees make the eight newest rewards the largest. A fork undoes them, along with the payments' block.
 func TestSendSurvivesForkThatUndoesYoungReward(t *testing.T) {
 	n := newNetworkWithRules(t, func(p *chain.Params) { p.Maturity = 3 })
 	own := n.address()
-	n.generate(25, own)
-	n.submit(chaintest.Pay(n.p, chaintest.Funds(n.p, 0), chaintest.Key(0), 1000))
-	n.generate(3, own)
-	paid := n.pay(deliver, "5").ID()
+	n.generate(30, own)
+	for i := range 8 {
+		n.submit(chaintest.Pay(n.p, chaintest.Funds(n.p, i), chaintest.Key(i), chain.CRN/100))
+		n.generate(1, own)
+	}
+	n.generate(2, other)
+	paid := map[string]chain.Hash{}
+	for _, amount := range []string{"5", "49", "50", "100", "500"} {
+		paid[amount] = n.pay(deliver, amount).ID()
+	}
 	n.generate(1, other)
-	call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", 26))
-	n.generate(10, other)
-	if e := n.entry(paid); e.Fate != txstate.Confirmed {
-		t.Errorf("after the fork: %+v", e)
+	call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", 31))
+	n.generate(15, other)
+	for amount, id := range paid {
+		if e := n.entry(id); e.Fate != txstate.Confirmed {
+			t.Errorf("%s CRN after the fork: %+v", amount, e)
+		}
+	}
+}
+
+// youngRewardAndOldCoins returns a reward that is mature but not buried, and two older coins of this many grains.
+func youngRewardAndOldCoins(grains rpc.Amount) []rpc.Coin {
+	young, first, second := cmdtest.Coin("young", 50), cmdtest.Coin("first", 0), cmdtest.Coin("second", 0)
+	young.Coinbase, young.Height = true, 35
+	first.Amount, first.Height = grains, 2
+	second.Amount, second.Height = grains, 3
+	return []rpc.Coin{young, first, second}
+}
+
+// One input costs 448 grains, and two cost 728.
+func TestSendSpendsYoungRewardIfFurtherCoinMakesFeeTooHigh(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, youngRewardAndOldCoins(5000)...)
+	for amount, inputs := range map[string]int{"0.00007280": 2, "0.00007279": 1} {
+		if got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", cmdtest.OtherAddress(), amount, "--dry-run", "--json")); got.Inputs != inputs {
+			t.Errorf("%s CRN: %+v, want %d inputs", amount, got.paymentTx, inputs)
+		}
+	}
+}
+
+// The original has no change. Its replacement costs 1,456 grains with the reward, and over 1,800 with the old coins.
+func TestBumpSpendsYoungRewardIfFurtherCoinMakesFeeTooHigh(t *testing.T) {
+	for amount, inputs := range map[chain.Amount]int{30_000: 3, 15_000: 2} {
+		f, w := cmdtest.NewFakeNodeWithCoins(t, youngRewardAndOldCoins(850)...)
+		in := chain.Input{Prev: chain.OutPoint{Tx: cmdtest.ID("spent")}, Value: amount + 368, Owner: addressAt(t, w, wallet.Receive, 0)}
+		old := &chain.Tx{Inputs: []chain.Input{in}, Outputs: []chain.Output{{Value: amount, To: studentAddress(1)}}}
+		showInPool(t, f, old)
+		got := cmdtest.DecodeOK[replacementResult](t, f.Run(t, "bump", old.ID().String(), "--fee-rate", "4000", "--dry-run", "--json"))
+		if got.Inputs != inputs {
+			t.Errorf("%d grains: %+v, want %d inputs", amount, got, inputs)
+		}
 	}
 }
 

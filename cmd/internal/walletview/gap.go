@@ -8,9 +8,6 @@ import (
 // A restored wallet stops searching after a gap of unused addresses. Any payment may be rejected, cancelled or undone,
 // so an address is safe only if it is close to an anchor: an address that is certain to be used if this one is.
 
-// BuriedDepth is the number of confirmations from which no reorganisation is expected to undo a transaction.
-const BuriedDepth = 100
-
 // defaultGapLimit returns the number of unused addresses that a search covers on a branch. It is as many as any copy of
 // the wallet may hand out, because a wallet cannot tell whether it is an old copy.
 func (v *View) defaultGapLimit(b wallet.Branch) uint32 {
@@ -42,7 +39,7 @@ func (v *View) simulateRestore(b wallet.Branch, gap uint32) (found, buried uint3
 		if a.used() {
 			found = i + 1
 		}
-		if a.confirmed && a.newest.Height+BuriedDepth <= v.Height+1 {
+		if a.confirmed && a.newest.Height+wallet.BuriedDepth <= v.Height+1 {
 			buried = i + 1
 		}
 	}

@@ -95,7 +95,7 @@ func (l *Ledger) History(limit int, scope Scope) (h History, err error) {
 		return h, err
 	}
 	for _, e := range slices.Backward(h.Entries) {
-		if e.Payment != nil && !l.isRecorded(e) && e.Confirmations < BuriedDepth {
+		if e.Payment != nil && !l.isRecorded(e) && e.Confirmations < wallet.BuriedDepth {
 			l.record(wallet.Record{Tx: e.Payment, Time: e.Time})
 		}
 	}
