@@ -32,7 +32,7 @@ func TestWalletMarksOnlyFinalCoinsAndPayments(t *testing.T) {
 	f.Answer("getstatus",
 		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, Halted: true}})
 	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK,
-		"2 deep  unknown", "mined, 2 blocks", "two conflicting blocks are final")
+		"2–3 deep, risk unknown", "mined, 2 blocks", "two conflicting blocks are final")
 }
 
 func TestSendDoesNotPayIfItCannotWaitForFinality(t *testing.T) {

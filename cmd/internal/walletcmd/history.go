@@ -50,9 +50,9 @@ func walletHistoryCommand() *cobra.Command {
 			query.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
 			"and all payments that are neither in a block nor ruled out. Successive rewards share a row,\n" +
-			"with the time and depth of the newest. Older payments that may belong to another chain are\n" +
-			"only counted. Amounts leave out the fee, which `cairn tx` shows; a payment to this wallet\n" +
-			"shows only its fee. A pipe gets whole ids and addresses.",
+			"with the time of the newest and the range of depths. Older payments that may belong to\n" +
+			"another chain are only counted. Amounts leave out the fee, which `cairn tx` shows; a payment\n" +
+			"to this wallet shows only its fee. A pipe gets whole ids and addresses.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -92,6 +92,7 @@ type historyEntry struct {
 
 	paid    rpc.Amount // what the recipients in To get
 	rewards int        // number of older rewards whose amounts the text adds to this one
+	deepest int64      // confirmations of the oldest of these rewards
 	isPart  bool       // whether it ends a run of undone rewards only because older ones are left out
 	state   txstate.State
 	verdict verdict.Verdict
@@ -238,6 +239,7 @@ func foldRewards(list []*historyEntry) (folded []*historyEntry) {
 		run := folded[len(folded)-1]
 		run.Received += d.Received
 		run.rewards++
+		run.deepest = d.Confirmations
 	}
 	return folded
 }

@@ -38,7 +38,7 @@ func TestHistoryReadsEveryPage(t *testing.T) {
 		t.Errorf("%d entries", len(all))
 	}
 	s := f.Run(t, "wallet", "history", "--limit", "2")
-	s.Expect(t, cmdutil.ExitOK, "mined, 2 blocks  +2   1 deep", "older rewards are left out")
+	s.Expect(t, cmdutil.ExitOK, "mined, 2 blocks  +2   1–2 deep, risk ≤20 %", "older rewards are left out")
 	if n := strings.Count(s.Out, "mined"); n != 1 {
 		t.Errorf("%d lines:\n%s", n, s.Out)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"charm.land/lipgloss/v2"
@@ -28,7 +29,7 @@ func sayHistory(out io.Writer, entries []*historyEntry) {
 			date = e.date()
 			l.Note("", date)
 		}
-		l.Row(time.Unix(e.Time, 0).Format(time.TimeOnly), e.what(), e.amount(), e.shortState(), e.risk(), e.idUnlessRun())
+		l.Row(append([]any{time.Unix(e.Time, 0).Format(time.TimeOnly), e.what(), e.amount()}, e.lastCells()...)...)
 		e.addNotes(out, &l)
 		if why == "" {
 			why = cmp.Or(e.Doubt, e.verdict.Away)
@@ -72,6 +73,18 @@ func (e *historyEntry) amount() string {
 	return "-" + (e.Spent - e.Received).Text()
 }
 
+// lastCells returns the entry's state, risk and id. A run of rewards has no id. Its range of depths shares one cell
+// with the risk, so that it widens no column.
+func (e *historyEntry) lastCells() []any {
+	switch {
+	case e.rewards == 0:
+		return []any{e.shortState(), e.risk(), e.ID}
+	case e.Fate != txstate.Confirmed:
+		return []any{e.shortState()}
+	}
+	return []any{fmt.Sprintf("%d–%d deep, %s", e.Confirmations, e.deepest, e.riskOfRun())}
+}
+
 // shortState never says "confirmed", because the depth is that on one node.
 func (e *historyEntry) shortState() string {
 	switch e.Fate {
@@ -90,14 +103,34 @@ func (e *historyEntry) risk() string {
 	return query.FormatRisk(e.verdict, query.DepthOf(&e.Confirmations), query.UsualShare)
 }
 
-func (e *historyEntry) idUnlessRun() string { return cmdutil.Unless(e.rewards > 0, e.ID.String()) }
+// riskOfRun returns the risk of a run of rewards, which is at most that of the newest.
+func (e *historyEntry) riskOfRun() string {
+	switch {
+	case e.Final:
+		return query.FinalMark
+	case e.verdict.Risk == nil:
+		return "risk " + query.UnknownRisk
+	}
+	return "risk ≤" + strings.TrimPrefix(e.risk(), "<")
+}
+
+// addParties adds a line for each party. A terminal gets only the first maxParties, so that a payment to a long list
+// does not hide the other entries.
+func (e *historyEntry) addParties(out io.Writer, l *cmdutil.List) {
+	const maxParties = 20
+	for i, p := range e.parties {
+		if more := len(e.parties) - i; i == maxParties && more > 1 && cmdutil.Width(out) > 0 {
+			l.Note("  ", fmt.Sprintf("and %d more, which a pipe or --json lists", more))
+			return
+		}
+		l.Note("  ", cmdutil.AbbreviateFor(out, p.String()+p.details))
+	}
+}
 
 // addNotes adds the lines below the entry's row.
 func (e *historyEntry) addNotes(out io.Writer, l *cmdutil.List) {
 	if !e.hasPartyInRow() {
-		for _, p := range e.parties {
-			l.Note("  ", cmdutil.AbbreviateFor(out, p.String()+p.details))
-		}
+		e.addParties(out, l)
 	}
 	l.Note(cmdutil.MemoLabel, e.Memo)
 	switch {

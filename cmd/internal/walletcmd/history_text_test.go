@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -31,7 +32,7 @@ func TestSayHistoryKeepsItsColumnsOnScreen(t *testing.T) {
 	to := func(name string) party { return party{role: "to", name: name, details: ", 1 CRN"} }
 	entries := []*historyEntry{
 		{Kind: kindReceived, Fate: txstate.Waiting, Received: 5 * crn, parties: []party{{role: "from", name: "ann"}}, Memo: "lunch"},
-		{Kind: kindMined, Confirmations: 1, Received: 350 * crn, rewards: 6},
+		{Kind: kindMined, Confirmations: 1, Received: 350 * crn, rewards: 6, deepest: 7},
 		{Kind: kindSent, Confirmations: 8, Spent: crn + 224, paid: crn, parties: []party{to("ben")}},
 		{Kind: kindSent, Fate: txstate.Conflicted, By: &chain.Hash{}, Spent: crn + 224, paid: crn, parties: []party{to("ben")}},
 		{Kind: kindSent, Confirmations: 9, Spent: crn + 224, paid: crn, parties: []party{to(address)}},
@@ -54,7 +55,7 @@ func TestSayHistoryKeepsItsColumnsOnScreen(t *testing.T) {
 TIME      WHAT                  CRN              STATE       RISK      ID
 20:37:31  from ann                  +5           waiting               …00000000
   memo lunch
-20:37:31  mined, 7 blocks         +350           1 deep      20 %
+20:37:31  mined, 7 blocks         +350           1–7 deep, risk ≤20 %
 20:37:31  to ben                    -1           8 deep      0.0067 %  …00000000
 20:37:31  to ben                    -1           conflicted            …00000000
   conflicted: payment …00000000, which is in a block, spends the same coin
@@ -92,6 +93,17 @@ func TestSayHistoryGivesOnlyAPipeTheAddressOfANamedPayee(t *testing.T) {
 		sayHistory(out, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: []party{ben}}})
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("width %d:\n%s", width, out)
+		}
+	}
+}
+
+func TestSayHistoryListsAllPayeesOfALongListOnlyInAPipe(t *testing.T) {
+	parties := slices.Repeat([]party{{role: "to", name: "ben", details: ", 1 CRN"}}, 50)
+	for width, want := range map[int]int{0: 50, 80: 20} {
+		out := &cmdutil.OutputBuffer{Width: width}
+		sayHistory(out, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: parties}})
+		if text := out.String(); strings.Count(text, "to ben") != want || strings.Contains(text, "and 30 more") != (width > 0) {
+			t.Errorf("width %d:\n%s", width, text)
 		}
 	}
 }
