@@ -52,7 +52,8 @@ var jsonFields = map[string]string{
 		"`size`, `network`; `hex` with `--sign-only`; the `label` and `message` of a payment\n" +
 		"request. If `--all` made several payments, `payments` lists the `txid` or `hex` of each,\n" +
 		"and the amounts are totals. `immature`, `unconfirmed` and `still_mining` say what `--all`\n" +
-		"leaves behind.",
+		"leaves behind. For several payees, `payees` lists the `to`, `name` and `amount` of each,\n" +
+		"and `amount` is their total.",
 	"cairn status": "the fields of `getstatus`.",
 	"cairn tips":   "the fields of `getchaintips`.",
 	"cairn tx": "`depth`, `risk`, `verdict`, and `tx`, the result of `getrawtransaction`;\n" +

@@ -91,6 +91,16 @@ func TestAdviceForPaymentNeverSelectsThePayee(t *testing.T) {
 	}
 }
 
+func TestAdviceForPaymentNeverSelectsAPayeeOfAList(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	addNode(t, "regtest/ben+")
+	address := addNode(t, "regtest/cat+")
+	addNode(t, "regtest/dan")
+	for _, cat := range []string{"cat", address} {
+		run("send", "ben", "5", cat, "3").Expect(t, cmdutil.ExitFailure, "add --node dan")
+	}
+}
+
 func TestAdviceForPaymentKeepsThePayerWithAllOrWallet(t *testing.T) {
 	for _, ben := range []string{"", "regtest/ben", "regtest/ben+", "dev/ben+"} {
 		for _, home := range []string{"regtest/home", "regtest/home+"} {

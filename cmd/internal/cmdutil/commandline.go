@@ -2,6 +2,7 @@ package cmdutil
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -52,4 +53,15 @@ func (env *Env) SwitchBefore(word string) string {
 		}
 	}
 	return ""
+}
+
+// AreAdjacent reports whether a command's arguments follow each other on the command line, with no flag between them.
+func AreAdjacent(cmd *cobra.Command, args []string) bool {
+	line := typedLine(cmd.Context())
+	for ; len(line) >= len(args); line = line[1:] {
+		if slices.Equal(line[:len(args)], args) {
+			return true
+		}
+	}
+	return false
 }

@@ -65,7 +65,9 @@ func (env *Env) Request() target.Request {
 	r := target.Request{Command: env.cmd.CommandPath(), ReadNetwork: env.readNetwork}
 	r.IsClient = env.flags.Lookup("cookie") != nil // see WithNodeFlags
 	if r.Command == "cairn send" {
-		r.Payee = Sanitize(env.flags.Arg(0))
+		for pair := range slices.Chunk(env.flags.Args(), 2) {
+			r.Payees = append(r.Payees, Sanitize(pair[0]))
+		}
 		r.SendsAll, _ = env.flags.GetBool("all") // the command has this flag
 	}
 	for name, s := range r.Settings() {

@@ -105,7 +105,7 @@ var signatures = map[string]signature{
 	"node rm":        {args: []kind{node}, harm: deletes, argumentFlags: "name"},
 	"node reset":     {args: []kind{node}, harm: deletes, argumentFlags: "name", needlessFlags: "hard"},
 	"node list":      {needlessFlags: "a all"},
-	"send":           {args: []kind{payee, amount}, harm: pays, argumentFlags: "to address recipient amount value"},
+	"send":           {args: []kind{payee, amount}, takesList: true, harm: pays, argumentFlags: "to address recipient amount value"},
 	"wait":           {argumentFlags: "tx txid id"},
 	"watch":          {args: []kind{id}, argumentFlags: "tx txid id", numberFlag: "until"},
 	"tx":             {args: []kind{id}, argumentFlags: "id txid hash"},

@@ -65,3 +65,10 @@ func (s search) isPayer(r reading, w word) bool {
 	}
 	return s.home.isNode(w.typed) && s.home.accepts(payee, r.rest[0].typed) && s.home.accepts(amount, r.rest[1].typed)
 }
+
+// beginsWith reports whether these very words directly follow the command. Only such a list of payees is suggested,
+// because a guess could omit a payee, or pay a word of the memo.
+func (m match) beginsWith(args []string) bool {
+	isTyped := func(w word, arg string) bool { return w.typed == arg }
+	return len(m.rest) >= len(args) && slices.EqualFunc(m.rest[:len(args)], args, isTyped)
+}

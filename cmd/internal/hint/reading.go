@@ -119,7 +119,9 @@ func (s search) read(m match) (readings []reading) {
 // rejects reports whether a reading of the match must not be suggested.
 func (m match) rejects(r reading) bool {
 	isCorrected := r.cost > m.cost
-	switch {
+	switch sig := signatures[key(m.cmd)]; {
+	case sig.takesList && len(r.args) > len(sig.args):
+		return r.isMisfit || len(r.args)%len(sig.args) != 0 || !m.beginsWith(r.args)
 	case key(m.cmd) == "wallet restore": // a correction could repeat the secret words
 		return isCorrected
 	case harmOf(m.cmd) == deletes && groupOf(m.cmd) != "network": // "wipe mempool" is not about a node

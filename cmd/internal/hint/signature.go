@@ -35,6 +35,7 @@ const (
 // A signature describes the arguments of an everyday command.
 type signature struct {
 	args          []kind // the last one also describes any further arguments
+	takesList     bool   // whether further arguments repeat all of args instead
 	isRepeatable  bool   // whether it takes one node, so that it must run again for another
 	harm          harm   // what a wrong suggestion would cost
 	suitsAllNodes bool   // whether users may want it for all their nodes, although it has no --all
@@ -42,6 +43,14 @@ type signature struct {
 	argumentFlags string // flags with which other programs take these arguments
 	needlessFlags string // flags of other programs that ask for what the command does anyway
 	numberFlag    string // the flag that a stray number probably belongs to
+}
+
+// kindAt returns the kind of the argument with an index.
+func (sig signature) kindAt(i int) kind {
+	if sig.takesList {
+		return sig.args[i%len(sig.args)]
+	}
+	return sig.args[min(i, len(sig.args)-1)]
 }
 
 // fitArgs returns the variants of a complete reading, each with the cost of the arguments that do not fit.
@@ -53,22 +62,22 @@ func (s search) fitArgs(r reading) []reading {
 	if sig.isRepeatable && len(r.args) > 1 {
 		r.repeated, r.cost = true, r.cost+costRepeated
 	}
-	variants := s.spellArgs(r, sig.args)
+	variants := s.spellArgs(r, sig)
 	if len(r.args) == 2 && len(sig.args) == 2 {
 		r.args = []string{r.args[1], r.args[0]}
-		variants = append(variants, s.spellArgs(r.plus(costMoved), sig.args)...)
+		variants = append(variants, s.spellArgs(r.plus(costMoved), sig)...)
 	}
 	return variants
 }
 
 // spellArgs returns a reading with each spelling of its arguments.
-func (s search) spellArgs(r reading, kinds []kind) []reading {
+func (s search) spellArgs(r reading, sig signature) []reading {
 	args := r.args
 	r.args = nil
 	variants := []reading{r}
 	for i, arg := range args {
 		var longer []reading
-		for _, v := range s.spellings(r, kinds[min(i, len(kinds)-1)], arg) {
+		for _, v := range s.spellings(r, sig.kindAt(i), arg) {
 			for _, r := range variants {
 				longer = append(longer, r.withArg(v.text).spelt(v))
 			}

@@ -43,22 +43,25 @@ func (nodes Nodes) HasPayee(word string) bool {
 	return slices.ContainsFunc(nodes.payees(), func(to payee) bool { return to.isCalled(word) })
 }
 
-// IsPayee reports whether a name, an address or a payment request means the wallet of the node n, whose network must
-// be known.
-func (nodes Nodes) IsPayee(n Node, word string) bool {
-	if n.HasName(word) {
+// IsPayee reports whether any of some names, addresses or payment requests means the wallet of the node n, whose
+// network must be known.
+func (nodes Nodes) IsPayee(n Node, words []string) bool {
+	if slices.ContainsFunc(words, n.HasName) {
 		return true
-	}
-	if a, err := nodes.Address(n.Params, word); err == nil {
-		word = n.Params.FormatAddress(a)
 	}
 	w, err := wallet.Open(n.Wallet)
 	if err != nil {
 		return false
 	}
+	var paid strings.Builder
+	for _, word := range words {
+		if a, err := nodes.Address(n.Params, word); err == nil {
+			word = n.Params.FormatAddress(a)
+		}
+		paid.WriteString(strings.ToLower(word) + " ")
+	}
 	own, _ := w.Addresses(int(w.Gap())) // after an error, there are none
-	word = strings.ToLower(word)
-	return slices.ContainsFunc(own, func(a chain.Address) bool { return strings.Contains(word, n.Params.FormatAddress(a)) })
+	return slices.ContainsFunc(own, func(a chain.Address) bool { return strings.Contains(paid.String(), n.Params.FormatAddress(a)) })
 }
 
 // WalletsOf returns the paths of the wallets that a name means on a network. The result of Address depends on no other

@@ -116,7 +116,7 @@ func (t Target) AdviseNetworkOf(n localnode.Node) string {
 	if running := there.Where(localnode.Node.IsRunning); len(running) > 0 {
 		there = running
 	}
-	if others := there.Except(n.Dir); len(others) > 0 && t.Payee == "" {
+	if others := there.Except(n.Dir); len(others) > 0 && t.Payees == nil {
 		there = others
 	}
 	return t.AdviseNode(slices.MinFunc(there, byLikelihood))

@@ -63,10 +63,10 @@ func (s *Setting) overrideUnlessTyped(value string) {
 
 // Request is what the user has said about the node of a command.
 type Request struct {
-	Command  string // such as "cairn wallet address"
-	Payee    string // the name, address or payment request that `cairn send` pays; "" for other commands
-	SendsAll bool   // whether `cairn send` has --all
-	IsClient bool   // whether the command calls a node; the --rpc of any other configures a server
+	Command  string   // such as "cairn wallet address"
+	Payees   []string // the names, addresses or payment request that `cairn send` pays; nil for other commands
+	SendsAll bool     // whether `cairn send` has --all
+	IsClient bool     // whether the command calls a node; the --rpc of any other configures a server
 
 	Name, Lab                     Setting // a node's name, and the folder of the lab that has it
 	Network, NetworkFile, DataDir Setting

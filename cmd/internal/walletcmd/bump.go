@@ -61,6 +61,7 @@ type replacementResult struct {
 	Drops       []chain.Hash `json:"drops,omitempty"`        // unconfirmed payments that depend on the old one
 
 	next   string     // command line that waits until the new payment is confirmed
+	payees payeeList  // the other recipients; nil if they are not printed
 	toSelf rpc.Amount // the part of Amount that goes to this wallet
 }
 
@@ -87,7 +88,7 @@ func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
 	if result.ID == nil {
 		return env.Show(result, result.print)
 	}
-	result.next = new(query.WaitOptions).CommandLine(env, *result.ID)
+	result.next = env.ToSameNode("cairn wait " + result.ID.Short())
 	return env.ShowDone(result, result.print)
 }
 
@@ -101,6 +102,9 @@ func (o *replaceOptions) replace(s *spender, old original) (*replacementResult, 
 	}
 	if !result.isUnchanged() {
 		result.Drops = old.descendants
+	}
+	if !o.cancel && !s.env.JSON {
+		result.payees = s.namePayees(old)
 	}
 	if o.dryRun {
 		return result, nil
@@ -229,7 +233,7 @@ func (s *spender) replacementParams(old original) (wallet.Replacement, error) {
 	return wallet.Replacement{
 		Tx: old.tx, Back: s.outputThatPaysFee(old.tx),
 		FewestInputs: len(s.unconfirmedParents(old.tx)) > 0, // the mempool limits their size together with the replacement
-		Leaving: chain.Amount(old.entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
+		Leaving:      chain.Amount(old.entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
 		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
 	}, err
 }
@@ -288,6 +292,19 @@ func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) 
 	}
 }
 
+// namePayees returns the recipients of a payment outside this wallet, with the names that the history gives them.
+func (s *spender) namePayees(old original) (list payeeList) {
+	id := old.tx.ID()
+	named := namePayments(s.env, s.View, old.ledger, []*walletview.Entry{{Account: rpc.Account{Tx: id}, Payment: old.tx}})[id]
+	for _, o := range old.tx.Outputs {
+		if !s.Owns(o.To) {
+			to := s.Params.FormatAddress(o.To)
+			list = append(list, payee{To: to, Name: rpc.Clean(named.NameOf(to)), Amount: rpc.Amount(o.Value)})
+		}
+	}
+	return list
+}
+
 // paidToSelf returns the amount that a replacement pays to the wallet itself, apart from the change.
 func (s *spender) paidToSelf(r wallet.Replacement) (sum rpc.Amount) {
 	for i, o := range r.Tx.Outputs {
@@ -340,8 +357,14 @@ func (r *replacementResult) print(out io.Writer) {
 		fmt.Fprintf(out, "%s %v\n  by %v\n", action, r.Replaces, r.ID)
 	}
 	var t cmdutil.Table
-	if r.toSelf == 0 || r.toSelf < r.Amount {
-		t.Row("amount", inCRN(r.Amount-r.toSelf)+" to others")
+	switch paid := inCRN(r.Amount - r.toSelf); {
+	case len(r.payees) > 1:
+		r.payees.print(out)
+		addAmountRows(&t, paid, r.payees.String(), "")
+	case len(r.payees) == 1:
+		addAmountRows(&t, paid, r.payees[0].Name, r.payees[0].To)
+	case r.toSelf == 0:
+		addAmountRows(&t, paid, "others", "")
 	}
 	if r.toSelf > 0 {
 		t.Row("amount", inCRN(r.toSelf)+" to this wallet")

@@ -2,6 +2,7 @@ package walletcmd
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -54,6 +55,22 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	dry := f.Run(t, "bump", old.ID().String(), "--fee-rate", "9000", "--dry-run")
 	dry.Expect(t, cmdutil.ExitOK, "would replace "+old.ID().String())
 	expectSent(t, f, 2)
+}
+
+func TestBumpNamesPayeesAndAdvisesShortID(t *testing.T) {
+	f, tx := newClass(t)
+	kim, other := chain.Dev().FormatAddress(studentAddress(1)), chain.Dev().FormatAddress(studentAddress(9))
+	f.Answer("decoderawtransaction", map[string]any{"peer_names": map[string]string{kim: "peer:kim"}})
+	for line, want := range map[string]string{
+		"peer:kim 5":                  "amount 5 CRN to peer:kim address " + kim,
+		other + " 5":                  "amount 5 CRN address " + other,
+		"peer:kim 5 " + other + " 30": "5 CRN peer:kim 30 CRN " + other + " amount 35 CRN to 2 payees",
+	} {
+		f.Run(t, strings.Fields("send "+line)...).Expect(t, cmdutil.ExitOK)
+		showInPool(t, f, tx)
+		r := f.Run(t, "bump", tx.ID().String())
+		expectWords(t, r.Out+r.Err, want, "cairn wait "+tx.ID().Short()+" ")
+	}
 }
 
 func TestBumpOfPaymentToOneselfPaysNoOthers(t *testing.T) {

@@ -123,10 +123,8 @@ func describeClassmate(n *rpc.Classmate) string {
 func (s *spender) classmateInstead(name, amount string, willAsk bool, unknown error) (classPayment, error) {
 	class, _ := s.fetchRoster() // without it, the name is simply unknown
 	var commands []string
-	for _, n := range class.Class {
-		if n.IsCalled(name) && isPayable(n) {
-			commands = append(commands, fmt.Sprintf("`cairn send %s %s`", n.Payee, amount))
-		}
+	for _, word := range class.payeesCalled(name) {
+		commands = append(commands, fmt.Sprintf("`cairn send %s %s`", word, amount))
 	}
 	if len(commands) == 0 {
 		return classPayment{}, class.markIfNoClass(cmdutil.Usagef("%w", unknown))

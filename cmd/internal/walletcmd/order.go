@@ -9,9 +9,10 @@ import (
 
 // paymentOrder contains the recipients and the amount that the user has specified.
 type paymentOrder struct {
-	invoice.Request        // its address is "" for peer:all
+	invoice.Request        // its address is "" for peer:all and for a list
 	name            string // what the user typed instead of an address
 	class           classPayment
+	payees          payeeList      // nil unless the user has given a list
 	outputs         []chain.Output // their values are 0 with --all
 }
 
@@ -26,9 +27,12 @@ func sumOutputs(outputs []chain.Output) (sum chain.Amount) {
 	return sum
 }
 
-// readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a name, a classmate, or a payment
-// request, which may include the amount.
+// readOrder parses the arguments ADDRESS and AMOUNT, or a list of them. ADDRESS may also be a name, a classmate, or a
+// payment request, which may include the amount.
 func (o *sendOptions) readOrder(s *spender, args []string) (order paymentOrder, err error) {
+	if isList(args) {
+		return s.readList(args)
+	}
 	if order.Request, err = invoice.FromArgs(args); err != nil {
 		return order, err
 	}

@@ -16,7 +16,8 @@ import (
 type original struct {
 	tx       *chain.Tx
 	state    txstate.State
-	obstacle error // why this wallet cannot replace it; nil if it can
+	ledger   *walletview.Ledger // from which it was read
+	obstacle error              // why this wallet cannot replace it; nil if it can
 
 	// zero unless it can be replaced
 	entry       rpc.PoolEntry // also zero if it is not in the mempool
@@ -34,6 +35,7 @@ func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old orig
 		return old, err
 	}
 	old.state = state
+	old.ledger = ledger
 	if old.tx, err = ledger.Tx(id); err != nil {
 		return old, err
 	}

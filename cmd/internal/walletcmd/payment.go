@@ -21,6 +21,7 @@ type payment struct {
 	Name    string     `json:"name,omitempty"`    // the name that the user gave instead of an address
 	Label   string     `json:"label,omitempty"`   // name of the recipient according to the payment request
 	Message string     `json:"message,omitempty"` // purpose according to the payment request
+	Payees  payeeList  `json:"payees,omitempty"`  // if the user has given a list; Amount is then their total
 	Change  rpc.Amount `json:"change"`
 	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
 	Left    rpc.Amount        `json:"left,omitempty"`
@@ -122,7 +123,10 @@ func (p *payment) partialSendError(i int, history string, err error) error {
 
 // recipient returns the name that the user gave, and the address. Either may be empty, but not both.
 func (p *payment) recipient() (name, address string) {
-	if len(p.Peers) > 0 {
+	switch {
+	case len(p.Payees) > 0:
+		return p.Payees.String(), ""
+	case len(p.Peers) > 0:
 		return p.classPayment.recipient()
 	}
 	return p.Name, p.To
@@ -170,12 +174,10 @@ func (p *payment) print(out io.Writer) {
 			fmt.Fprintf(out, "sent %v\n", tx.ID())
 		}
 	}
+	p.Payees.print(out)
 	var t cmdutil.Table
 	name, address := p.recipient()
-	t.Row("amount", inCRN(p.Amount)+cmdutil.Unless(name == "", " to "+name))
-	if address != "" {
-		t.Row("address", address)
-	}
+	addAmountRows(&t, inCRN(p.Amount), name, address)
 	t.Row("fee", fmt.Sprintf("%s to the miner, for %d bytes%s", inCRN(p.Fee), p.Size, formatAncestorFee(p.AncestorFee)))
 	t.Row("change", inCRN(p.Change)+" back to this wallet")
 	t.Print(out, "  ")
@@ -194,5 +196,13 @@ func (p *payment) print(out io.Writer) {
 	}
 	if p.sent && !p.waits {
 		fmt.Fprintf(out, "To watch its confirmations: %s\n", p.watch)
+	}
+}
+
+// addAmountRows adds the rows that say how much a recipient gets. Its name or its address may be empty.
+func addAmountRows(t *cmdutil.Table, amount, name, address string) {
+	t.Row("amount", amount+cmdutil.Unless(name == "", " to "+name))
+	if address != "" {
+		t.Row("address", address)
 	}
 }

@@ -96,6 +96,16 @@ func (r roster) hasValidatorsName(n rpc.Classmate) bool {
 	return v != nil && slices.ContainsFunc(v.Members, func(m chain.Validator) bool { return n.IsCalled(m.Name) })
 }
 
+// payeesCalled returns the words that pay the nodes which call themselves by a name.
+func (r roster) payeesCalled(name string) (words []string) {
+	for _, n := range r.Class {
+		if n.IsCalled(name) && isPayable(n) {
+			words = append(words, n.Payee)
+		}
+	}
+	return words
+}
+
 // describeChoices lists the words that can be paid.
 func (r roster) describeChoices() string {
 	var words []string

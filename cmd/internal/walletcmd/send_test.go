@@ -307,6 +307,10 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 		Expect(t, cmdutil.ExitUnknown, "sent ", fmt.Sprintf("cairn wait %v --confirmations 2 --nodes quorum --data-dir", tx.ID()))
 }
 
+func TestSendHelpSaysThatOnlyNodesThatCountMustAgree(t *testing.T) {
+	expectWords(t, cmdtest.Run(t, "send", "--help").Out, "confirmations on all nodes that count")
+}
+
 func TestSendRejectsOtherNetwork(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	f.Answer("getnetworkparams", chain.Regtest())
