@@ -33,8 +33,9 @@ func newLiveSummary(nodes []Node) *liveSummary {
 }
 
 // updateSentences reads the records that the nodes have added to their histories since the last call. It returns all
-// sentences so far, and separately the latest sentence about each node that is currently Byzantine or banned.
-func (s *liveSummary) updateSentences() (all []summary.Sentence, current []string, err error) {
+// sentences so far, and separately the latest sentence about each node that is currently Byzantine or banned, and not
+// named in down.
+func (s *liveSummary) updateSentences(down []string) (all []summary.Sentence, current []string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	type line struct {
@@ -53,7 +54,7 @@ func (s *liveSummary) updateSentences() (all []summary.Sentence, current []strin
 		s.summary.Add(l.node, l.Record)
 	}
 	now := time.Now().UnixMilli()
-	return s.summary.Sentences(now), s.summary.Current(now), err
+	return s.summary.Sentences(now), s.summary.Current(now, down), err
 }
 
 // eachNewRecord calls the function take for each record that node i has added to its history since the last call.
@@ -72,7 +73,7 @@ func (s *liveSummary) eachNewRecord(i int, take func(*history.Record) error) err
 }
 
 func (r *Running) serveByzantineSummary(w http.ResponseWriter, _ *http.Request) {
-	_, current, err := r.summary.updateSentences()
+	_, current, err := r.summary.updateSentences(r.State().Down)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -80,7 +81,7 @@ func (r *Running) serveByzantineSummary(w http.ResponseWriter, _ *http.Request) 
 	answer(w, append([]string{}, current...))
 }
 
-// Told returns one sentence about each node that is currently Byzantine or banned.
+// Told returns one sentence about each running node that is currently Byzantine or banned.
 func (l *Lab) Told(ctx context.Context) (list []string, err error) {
 	return query[[]string](ctx, l, "/told")
 }

@@ -170,7 +170,7 @@ func (p *page) describeNetwork(since int64) Network {
 		}
 	}
 	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
-	n.Told, _, _ = p.lab.summary.updateSentences()
+	n.Told, _, _ = p.lab.summary.updateSentences(n.Faults.Down)
 	return n
 }
 

@@ -61,8 +61,8 @@ const shared = -1
 type node struct {
 	name string
 	role
-	ban      ban
-	sentence string // current sentence about the node; "" if there is none
+	ban  ban
+	said Sentence // current sentence about the node, without its time and its subject; the text is "" if there is none
 }
 
 // role is what a node has done since it got its behaviour.
@@ -177,10 +177,10 @@ func (s *Summary) Update(now int64) (news []Sentence) {
 	for _, i := range s.subjects {
 		n := &s.nodes[i]
 		said := s.describeNode(i, now)
-		if said.Text == n.sentence {
+		if said.Text == n.said.Text && said.Attack == n.said.Attack { // a second attack can have the text of the first
 			continue
 		}
-		n.sentence = said.Text
+		n.said = said
 		if said.Text == "" {
 			said = Sentence{Kind: honest, Text: n.name + " is honest again."}
 		}
@@ -200,12 +200,13 @@ func (s *Summary) Sentences(now int64) []Sentence {
 	return slices.Clone(s.sentences)
 }
 
-// Current returns one sentence about each node that is currently Byzantine or banned.
-func (s *Summary) Current(now int64) (list []string) {
+// Current returns one sentence about each node that is currently Byzantine or banned. It omits the nodes that are named
+// in down, because the history of a killed node does not record its end.
+func (s *Summary) Current(now int64, down []string) (list []string) {
 	s.Update(now)
 	for i := range s.nodes {
-		if s.nodes[i].sentence != "" {
-			list = append(list, s.nodes[i].sentence)
+		if n := &s.nodes[i]; n.said.Text != "" && !slices.Contains(down, n.name) {
+			list = append(list, n.said.Text)
 		}
 	}
 	return list

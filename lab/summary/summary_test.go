@@ -19,7 +19,7 @@ func TestSummaryDescribesByzantineNodeAndItsBan(t *testing.T) {
 	}
 	says := func(now int64, want ...string) {
 		t.Helper()
-		if got := s.Current(now); !slices.Equal(got, want) {
+		if got := s.Current(now, nil); !slices.Equal(got, want) {
 			t.Errorf("at %d:\n%q, want\n%q", now, got, want)
 		}
 	}
@@ -33,6 +33,9 @@ func TestSummaryDescribesByzantineNodeAndItsBan(t *testing.T) {
 	says(3, "eve is selfish: it is withholding 1 block.")
 	find(eve, 3)
 	says(4, "eve is selfish: it is withholding 2 blocks.")
+	if got := s.Current(4, []string{"eve"}); len(got) > 0 {
+		t.Errorf("while eve is down, the sentences are %q", got)
+	}
 	s.Add(ann, &history.Record{Kind: history.Heard, ID: block(2)})
 	s.Add(ben, &history.Record{Kind: history.Heard, ID: block(3)})
 	says(5, "eve is selfish: it withholds the blocks it finds until another miner finds one.")
@@ -75,6 +78,7 @@ func TestSummaryFollowsStagesOfAttack(t *testing.T) {
 		{Attack{history.Secret, *refund, purchase}, "mines a secret branch without its purchase"},
 		{Attack{history.Published, *refund, purchase}, "has published its secret branch"},
 		{Attack{history.Abandoned, *refund, purchase}, "has given up its secret branch"},
+		{Attack{history.Abandoned, *refund, &chain.Hash{3}}, "has given up its secret branch"}, // another attack
 	} {
 		s.Add(0, &history.Record{Kind: history.Attack, Why: c.Stage, ID: refund, By: c.Purchase})
 		news := s.Update(1)
