@@ -43,7 +43,7 @@ export function isMiningOff(network: Network, at: number | 'live'): boolean {
   return running.length > 0 && running.every((n) => powerAt(network, n.peer, at) === 0)
 }
 
-const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolean =>
+export const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolean =>
   effect.action === action && !!effect.nodes?.includes(name)
 
 /** Reports whether a node has lost its chain after a time. */
@@ -200,13 +200,16 @@ export function partitionPeriods(network: Network): PartitionPeriod[] {
   return list
 }
 
-/** Returns the last time in a period at which the sides became more, or a node was wiped or turned, or -Infinity. */
+/**
+ * Returns the last time in a period at which the sides became more, or a node was wiped or turned Byzantine, or
+ * -Infinity. A turn to the same behaviour counts, because it begins a new attack.
+ */
 export function latestDisruption(network: Network, from: number, to: number): number {
   const { past = [] } = network
-  const disrupts = ({ effect, faults }: FaultChange, before = noFaults) =>
-    sidesOf(network, faults).length > sidesOf(network, before).length ||
-    effect.action === 'wipe' ||
-    Object.entries(faults.behaviours).some(([name, behaviour]) => behaviour !== before.behaviours[name])
+  const disrupts = (change: FaultChange, before = noFaults) =>
+    sidesOf(network, change.faults).length > sidesOf(network, before).length ||
+    change.effect.action === 'wipe' ||
+    Object.keys(change.faults.behaviours).some((name) => isDoneTo(change, 'turn', name))
   return past.findLast((c, i) => c.at > from && c.at <= to && disrupts(c, past[i - 1]?.faults))?.at ?? -Infinity
 }
 

@@ -13,6 +13,7 @@ import {
   TimelineMerger,
   type NodeTimeline,
 } from './merge'
+import { conversionFor, convertAnswer } from './nodeClock'
 import type { Status, TimelineUpdate } from './rpcTypes'
 import {
   hasFailed,
@@ -218,7 +219,7 @@ export class LabSource implements Source {
         this.cursors.set(name, timeline.cursor)
         this.unanswered.delete(name)
       } else if (!this.unanswered.has(name)) this.unanswered.set(name, now)
-      const ahead = timeline ? clockOffset(timeline.now, asked, now, faults.skew_ms[name]) : 0
+      const ahead = timeline ? clockOffset(timeline.now, asked, now) : 0
       const silent = isStopped(faults, name) || this.isSilent(name)
       return { id: peer, name, timeline, silent, ahead }
     })
@@ -256,8 +257,8 @@ export class LabSource implements Source {
   }
 
   /**
-   * Sends a batch of calls to each node, and returns the results by node name. Undefined calls are skipped, and nodes
-   * that do not respond are omitted.
+   * Sends a batch of calls to each node, and returns the results by node name, with their times by the lab's clock.
+   * Undefined calls are skipped, and nodes that do not respond are omitted.
    */
   private async send(batches: [string, (RpcCall | undefined)[]][]): Promise<Map<string, unknown[]>> {
     const body = batches.map(([name, calls]) => [name, calls.flatMap((c) => (c ? encodeCall(c) : []))])
@@ -268,7 +269,8 @@ export class LabSource implements Source {
         .filter(([name]) => Array.isArray(responses[name]))
         .map(([name, calls]) => {
           const replies = responses[name].values()
-          return [name, calls.map((c) => c && resultOf(replies.next().value))]
+          const convert = conversionFor(this.past, name)
+          return [name, calls.map((c) => c && convertAnswer(c[0], resultOf(replies.next().value), convert))]
         }),
     )
   }

@@ -8,7 +8,7 @@ export interface NodeTimeline {
   id: string // peer ID
   name: string
   timeline?: TimelineUpdate // undefined if the node did not respond
-  ahead: number // how far the node's clock is ahead of the browser's, in ms
+  ahead: number // how far the timeline's times are ahead of the browser's clock, in ms
   silent: boolean // true if the node is stopped or has timed out
   isGuest?: boolean // a guest's responses are all whole, but list only its new tips
 }
@@ -205,12 +205,11 @@ export class TimelineMerger {
 
 /**
  * Returns how far a node's clock is ahead of the browser's, in ms. The node has read it at some time between `asked` and
- * `answered`, so a slow response proves no difference. The `skew` that the lab has set holds unless the reading
- * contradicts it.
+ * `answered`, so a slow response proves no difference.
  */
-export function clockOffset(reading: number, asked: number, answered: number, skew = 0): number {
-  const fitsSkew = reading - skew > asked - clockTolerance && reading - skew < answered + clockTolerance
-  return fitsSkew ? skew : reading - Math.round((asked + answered) / 2)
+export function clockOffset(reading: number, asked: number, answered: number): number {
+  const agrees = reading > asked - clockTolerance && reading < answered + clockTolerance
+  return agrees ? 0 : reading - Math.round((asked + answered) / 2)
 }
 
 /** Returns the earlier of two times, ignoring 0 and undefined. */
