@@ -25,6 +25,7 @@ interface MenuProps {
 function Menu({ label, class: kind, style, close, children }: MenuProps) {
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => box.current?.focus(), [label]) // before the next key press, which may precede the paint
+  useFocusRecovery(box)
   useWindowEvent('pointerdown', (e) => {
     if (!box.current?.contains(e.target as Node) && !(e.target as Element).closest('.net-drawing')) close()
   })
@@ -301,12 +302,20 @@ const lossRates = [10, 30, 60] // in percent
 export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuProps) {
   const [direction, setDirection] = useState<Direction>('both')
   const [error, setError] = useActionError(useStore())
-  const there = faultOf(faults, a.name, b.name)
-  const back = faultOf(faults, b.name, a.name)
-  const chosen = direction === 'both' ? [there, back] : direction === 'there' ? [there] : [back]
+  const shown = [faultOf(faults, a.name, b.name), faultOf(faults, b.name, a.name)]
+  const eventsFor = (state: LinkFault[]) => linkEvents(a.name, b.name, state)
+  // The last choice, until the source reports it. A further choice must add to it, and not to the outdated `shown`.
+  const requested = useRef<LinkFault[] | undefined>(undefined)
+  if (requested.current && eventsFor(requested.current).join() === eventsFor(shown).join())
+    requested.current = undefined
+  const isChosen = (i: number) => direction !== (i === 0 ? 'back' : 'there')
+  const chosen = shown.filter((_, i) => isChosen(i))
   const change = (to: Partial<LinkFault>) => {
-    const next = [there, back].map((f) => (chosen.includes(f) ? { ...f, cut: false, ...to } : f))
-    void applyEvents(...linkEvents(a.name, b.name, next)).then(setError)
+    requested.current = (requested.current ?? shown).map((f, i) => (isChosen(i) ? { ...f, cut: false, ...to } : f))
+    void applyEvents(...eventsFor(requested.current)).then((failure) => {
+      if (failure) requested.current = undefined
+      setError(failure)
+    })
   }
   const labels: { [w in Direction]: string } = {
     both: t('both directions'),

@@ -84,7 +84,7 @@ export function useFocusRecovery(box: { current: HTMLElement | null }): void {
     }
     const out = (e: FocusEvent) =>
       queueMicrotask(() => {
-        if ((e.target as Element).isConnected) last.current = null
+        if (last.current === e.target && last.current?.isConnected) last.current = null
       })
     element?.addEventListener('focusin', into)
     element?.addEventListener('focusout', out)

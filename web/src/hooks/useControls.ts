@@ -28,7 +28,8 @@ export function useControls(store: Store, network: Network) {
   const opener = useRef<Element | null>(null) // gets the focus back when the menu closes
   const faults = faultsAt(network, store.actionTime())
   const { asks, tools, start = 0 } = store.source.exercises?.current()?.exercise ?? {}
-  const applyUnrestricted = store.source.applyEvent && eventApplier(store, network, start)
+  const payments = useRepeatGuard(store)
+  const applyUnrestricted = store.source.applyEvent && payments.guard(eventApplier(store, network, start))
   // Exercises with questions or tools forbid all other actions.
   const applyEvents = asks?.length || tools?.length ? undefined : applyUnrestricted
   const run = (...events: string[]) => void applyEvents?.(...events).then(setError)
@@ -58,6 +59,7 @@ export function useControls(store: Store, network: Network) {
     startPayment: (from = defaultPayer(store, network), again = '') => {
       setSelected(undefined)
       setError('')
+      payments.allowRepeat()
       setPaying({ from, again })
     },
     cancelPayment: () => setPaying(undefined),
@@ -73,6 +75,27 @@ export function useActionError(store: Store): [string, (error: string) => void] 
   return [error, setError]
 }
 
+const repeatTime = 1500 // in ms; covers a slow double click, and the update that removes a used button
+
+/**
+ * Keeps every control from paying twice for a double click, or for a key that is held down. Events that pay are not
+ * applied again while they are under way, or for `repeatTime` afterwards: the repeat gets the result of the first call.
+ */
+function useRepeatGuard(store: Store) {
+  const last = useRef<{ key: string; result: Promise<string>; until: number } | undefined>(undefined)
+  const guard =
+    (apply: ApplyEvents): ApplyEvents =>
+    (...events) => {
+      const key = [store.restarts, ...events].join('\n')
+      const pays = events.some((event) => event.split(' ')[1] === 'pays')
+      if (pays && last.current?.key === key && performance.now() < last.current.until) return last.current.result
+      const action = { key, result: apply(...events), until: Infinity }
+      last.current = action
+      return action.result.finally(() => (action.until = performance.now() + repeatTime))
+    }
+  return { guard, allowRepeat: () => (last.current = undefined) }
+}
+
 /** Returns a function that applies events, but not before `start`: earlier actions in an exercise are not marked. */
 function eventApplier(store: Store, network: Network, start: number): ApplyEvents {
   return async (...events) => {
@@ -82,24 +105,19 @@ function eventApplier(store: Store, network: Network, start: number): ApplyEvent
       return ''
     } catch (e) {
       if (e instanceof NoAnswerError) return 'The lab does not answer.'
-      return explainRejection((e as Error).message)
+      return explainRejection((e as Error).message, sidesOf(network, network.faults).length > 1)
     }
   }
 }
 
-/** Plain explanations for the reject codes that users run into. */
-const reasons: [RegExp, string][] = [
-  [
-    /\S*(missingorspent|txn-mempool-conflict).*/s,
-    'it knows that the coin is spent. Both sides know a payment from before a cut, so make a new one during the cut.',
-  ],
-  [/\S*premature-spend-of-coinbase.*/s, 'the coin is too new. Try again after the next blocks.'],
-]
-
-/** Replaces a known reject code in an error message, and the details that follow it, with its explanation. */
-function explainRejection(message: string): string {
-  const reason = reasons.find(([code]) => code.test(message))
-  return reason ? message.replace(...reason) : message
+/** Replaces a reject code that users run into, and the details that follow it, with a plain explanation. */
+function explainRejection(message: string, isCut: boolean): string {
+  const advice = isCut
+    ? 'Both sides know a payment from before a cut, so make a new one during the cut.'
+    : 'Cut the network first, and then make both payments.'
+  return message
+    .replace(/\S*(missingorspent|txn-mempool-conflict).*/s, `it knows that the coin is spent. ${advice}`)
+    .replace(/\S*premature-spend-of-coinbase.*/s, 'the coin is too new. Try again after the next blocks.')
 }
 
 /** Returns the viewpoint node if it is running, and otherwise the first running node. */

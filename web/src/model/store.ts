@@ -34,6 +34,7 @@ export class Store {
   lastNotified = 0 // time of the last call to notify, by performance.now()
   restarts = 0 // number of runs that have ended in this tab, because another one began
   private bets = new Map<string, string>()
+  private actions?: Promise<void> // the last call of applyEvents, until it ends
   private listeners = new Set<() => void>()
 
   constructor(readonly source: Source) {
@@ -175,9 +176,19 @@ export class Store {
 
   /**
    * Applies scenario events at the `actionTime`, and switches to live. In the events, "#1", "#2" and so on stand for
-   * the names of new payments.
+   * the names of new payments. A call waits for the earlier ones, so that their events do not mix, and fails with them.
    */
   async applyEvents(...events: string[]): Promise<void> {
+    const done = this.actions?.then(() => this.applyNow(events)) ?? this.applyNow(events)
+    this.actions = done
+    try {
+      await done
+    } finally {
+      if (this.actions === done) this.actions = undefined
+    }
+  }
+
+  private async applyNow(events: string[]): Promise<void> {
     const { source, view } = this
     if (view.at !== 'live') {
       await source.time?.rewind(view.at)
