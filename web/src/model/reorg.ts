@@ -6,7 +6,7 @@ import type { LossQuestion, LossRequest } from './money'
 import { userPayments } from './payments'
 import type { Store } from './store'
 import { lastBefore, type Block, type Peer } from './timeline'
-import { latestDisruption } from './topology'
+import { faultsAt, latestDisruption } from './topology'
 
 /** A reorganisation of nodes that gave up the same blocks. `at`, `to` and `applied` describe the earliest step. */
 export interface Reorg {
@@ -18,19 +18,24 @@ export interface Reorg {
   applied: number
 }
 
-/** Returns the reorganisations between two times, newest first. */
+/** Returns the reorganisations between two times, newest first, except those of an attacker. */
 export function findReorgs(store: Store, from: number, to: number): Reorg[] {
   const list: Reorg[] = []
   for (const peer of store.timeline.nodes()) {
     let before: Block | undefined
     for (const { at, tip, known } of store.timeline.statesBetween(peer, from, to)) {
       if (!tip || !known) continue
-      if (before && ancestor(tip, before.height) !== before) addReorg(list, peer, at, before, tip)
+      if (before && ancestor(tip, before.height) !== before && !isAttacker(store, peer, at))
+        addReorg(list, peer, at, before, tip)
       before = tip
     }
   }
   return list.sort((a, b) => b.at - a.at)
 }
+
+/** A double-spending node leaves the public chain and returns to it on purpose, which undoes nothing for the others. */
+const isAttacker = ({ source: { network } }: Store, { name }: Peer, at: number): boolean =>
+  !!network && faultsAt(network, at)?.behaviours[name] === 'double-spending'
 
 export const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
 const maxAskedPayments = 64 // the limit of getlosses

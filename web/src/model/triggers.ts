@@ -20,7 +20,7 @@ export function triggerFor(store: Store, network: Network, name: string, isWaiti
     .filter((n) => n !== name && n !== victim && !isStopped(faults, n))
   const [a, b] = others
   const doubleSpend = (first: string, second: string) => [`${name} pays ${first}`, `${name} pays ${second}`]
-  if (!a) return undefined
+  if (!a || isStopped(faults, victim)) return undefined
   // An eclipsing node deviates with the first block, whether or not its victim still hears the others.
   if (kind === 'eclipsing' && sendersTo(network, victim, 'live')?.some((sender) => sender !== name))
     return { label: `Cut ${victim} off from the others`, events: [`cut ${victim} | ${others.join(' ')}`] }

@@ -1,10 +1,11 @@
 // Says what a Byzantine node's behaviour has achieved, or what follows from it.
+import { paymentText } from '../model/payments'
 import type { Store } from '../model/store'
 import { finalDepth } from '../model/timeline'
-import { sendersTo } from '../model/topology'
+import { faultsAt, isStopped, noFaults, sendersTo } from '../model/topology'
 import type { SummaryAttack } from '../sources/goTypes'
 import type { Network } from '../sources/source'
-import { listNodes } from './status'
+import { describeAbsence, listNodes } from './status'
 
 interface Facts {
   store: Store
@@ -29,7 +30,9 @@ const effects: { [kind: string]: (facts: Facts) => string } = {
 export const describeEffect = (kind: string, facts: Facts): string => effects[kind]?.(facts) ?? ''
 
 function describeEclipse({ store, network, name, victim }: Facts): string {
-  const senders = sendersTo(network, victim, store.view.at)
+  const { at } = store.view
+  if (isStopped(faultsAt(network, at) ?? noFaults, victim)) return `${describeAbsence(store, [victim], at)}.`
+  const senders = sendersTo(network, victim, at)
   if (!senders) return ''
   const others = senders.filter((sender) => sender !== name)
   if (others.length > 0) return `${victim} still hears ${listNodes(others)}, so it is not eclipsed.`
@@ -39,19 +42,27 @@ function describeEclipse({ store, network, name, victim }: Facts): string {
 
 function describeAttack({ store, name, attack }: Facts): string {
   if (!attack) return ''
-  const { stage, purchase } = attack
+  const outcome = describeOutcome(store, name, attack)
+  return attack.stage === 'secret'
+    ? outcome
+    : `${outcome} It attacks only once, until it is made double-spending again.`
+}
+
+function describeOutcome(store: Store, name: string, { stage, purchase }: SummaryAttack): string {
   if (!purchase && stage !== 'secret') return 'Its payment is no longer secret.'
   if (!purchase)
     return (
       'It takes the payment for a refund, although it has heard of no purchase. ' +
       `The payee gets nothing until ${name} publishes its branch, or gives up.`
     )
-  if (stage === 'abandoned') return 'The attack has failed.'
   const { timeline } = store
+  const { sum, to } = paymentText(timeline, purchase)
+  const subject = sum ? `the purchase for ${sum} from ${to}` : 'the purchase'
+  if (stage === 'abandoned') return `The attack on ${subject} has failed.`
   const at = store.time()
   const others = timeline.nodes().filter((p) => p.name !== name && timeline.stateAt(p, at).known)
   const depths = others.map((p) => timeline.depthOn(purchase, p, at) ?? 0)
-  if (depths.length > 0 && depths.every((d) => d < 0)) return 'Its branch has won, and the purchase is undone.'
-  if (depths.includes(finalDepth)) return 'The purchase is final, so no branch can undo it.'
-  return 'If its branch wins, the purchase is undone.'
+  if (depths.length > 0 && depths.every((d) => d < 0)) return `Its branch has won, and ${subject} is undone.`
+  if (depths.includes(finalDepth)) return `No branch can undo ${subject}, because it is final.`
+  return `If its branch wins, ${subject} is undone.`
 }

@@ -160,10 +160,13 @@ const claims: [RegExp, (t: Trial, ...groups: string[]) => boolean][] = [
   [/it is withholding (\d+) blocks?/, (t, count) => Number(count) <= unshared(t).length],
   [/it has published its secret branch/, (t) => !!t.books.blockWith(t.refund, 'eve') || isFinal(t)],
   [/it has given up its secret branch/, (t) => !!t.refund],
-  [/^If its branch wins, the purchase is undone/, (t) => canUndo(t) && !isUndone(t) && !isFinal(t)],
-  [/^Its branch has won, and the purchase is undone/, isUndone],
-  [/^The purchase is final/, isFinal],
-  [/^The attack has failed/, isSecret],
+  [
+    /^If its branch wins, the purchase for \d+ CRN from \w+ is undone/,
+    (t) => canUndo(t) && !isUndone(t) && !isFinal(t),
+  ],
+  [/^Its branch has won, and the purchase for \d+ CRN from \w+ is undone/, isUndone],
+  [/^No branch can undo the purchase/, isFinal],
+  [/^The attack on the purchase .*has failed/, isSecret],
   [/it relays no blocks to \w+, except/, (t) => t.books.blocks.some((b) => b.seen > t.turnedAt - settleTime)],
   [
     /^(\w+) still hears (.+), so it is not eclipsed/,
@@ -252,13 +255,16 @@ const stories: { [title: string]: [Setting, (t: Trial) => Promise<void>] } = {
     },
   ],
   'double-spending': [{ power: 80 }, (t) => buy(t).then(() => t.watchUntil(/Its branch has won/))],
-  'double-spending, with little power': [{ power: 1 }, (t) => buy(t).then(() => t.watchUntil(/The attack has failed/))],
+  'double-spending, with little power': [
+    { power: 1 },
+    (t) => buy(t).then(() => t.watchUntil(/The attack on .* has failed/)),
+  ],
   'double-spending, against validators': [
     { power: 70, validators: true },
     async (t) => {
       await turn(t, 'double-spending')
       await t.press(/^Let it buy/, () => t.pass(t.random.pick([0, 200])))
-      await t.watchUntil(/The purchase is final|Its branch has won/)
+      await t.watchUntil(/because it is final|Its branch has won/)
     },
   ],
   'double-spending, after the purchase': [

@@ -56,6 +56,14 @@ test('a wipe or a new Byzantine node ends the story of an earlier reorganisation
   }
 })
 
+test('the switch of a double-spending node to its secret branch is no story', () => {
+  const store = storeOfStory({ lab: true, branches: ['g a1 a2', 'g b1'], nodes: ['ann a2', 'eve a2 b1 b1'] })
+  assert.equal(recentReorgs(store).length, 1)
+  const faults = { ...noFaults, behaviours: { eve: 'double-spending' } }
+  store.source.network!.past = [{ at: storyStart, text: '', effect: { action: 'turn', nodes: ['eve'] }, faults }]
+  assert.deepEqual(recentReorgs(store), [])
+})
+
 test('a lost payment is not followed again when all nodes stop', async () => {
   const payments = [
     { from: 'ann', to: 'ben', coin: 'c', block: 'b1' },
