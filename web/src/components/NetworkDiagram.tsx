@@ -5,6 +5,7 @@ import type { Target } from '../hooks/useControls'
 import { countOf, isRival, type Beliefs, type Face } from '../model/beliefs'
 import { placeLabels, type Layout, type LineLabel, type Point } from '../model/layout'
 import { convexHull, hullDistance, isImpaired, type Link } from '../model/topology'
+import type { LinkFault } from '../sources/source'
 import { t, tc, tn } from '../text/catalogue'
 import { formatDuration } from '../text/format'
 import { diagramInput, type Focus } from './diagramInput'
@@ -115,19 +116,41 @@ interface Label extends Point {
   size: number // of the font
 }
 
-/** Returns the largest delay and loss of a link's directions. */
-const impairmentOf = ({ directions }: Link) => ({
-  slow: Math.max(0, ...(directions ?? []).map((w) => w.slow_ms)),
-  lost: Math.max(0, ...(directions ?? []).map((w) => w.lost_percent)),
-})
+/**
+ * Describes a link's delay and loss with `write`. If its directions differ, it describes each impaired one, after what
+ * `name` returns for the index of its first node.
+ */
+function describeImpairment(
+  { directions = [] }: { directions?: LinkFault[] },
+  write: (fault: LinkFault) => string,
+  name: (from: number) => string,
+): string {
+  const [there, back] = directions.map(write)
+  if (there === back) return there ?? ''
+  return [there, back].flatMap((text, from) => (text ? `${name(from)} ${text}` : [])).join('; ')
+}
+
+const inFigures = ({ slow_ms: slow, lost_percent: lost }: LinkFault): string =>
+  [slow && `+${formatDuration(slow)}`, lost && `−${lost} %`].filter(Boolean).join(' ')
+
+const inWords = ({ slow_ms: slow, lost_percent: lost }: LinkFault): string =>
+  [slow && t('{time} slower', { time: formatDuration(slow) }), lost && t('{percent} % lost', { percent: lost })]
+    .filter(Boolean)
+    .join(', ')
+
+/** Returns the arrow that points from one place to another. The selector after it keeps phones from drawing an emoji. */
+function arrow(from: Point, to: Point): string {
+  const eighths = Math.round(Math.atan2(to.y - from.y, to.x - from.x) / (Math.PI / 4))
+  return '→↘↓↙←↖↑↗'.at(eighths)! + '\ufe0e'
+}
 
 /** Returns the labels of the links that are slow or lossy. */
 function labelsOf(links: Link[], { places, radius }: Layout): Map<Link, Label> {
   const size = radius * 0.43
   const impaired = links.filter((l) => (l.state === 'slow' || l.state === 'unrecorded') && isImpaired(l.directions))
-  const texts = impaired
-    .map(impairmentOf)
-    .map(({ slow, lost }) => [slow && `+${formatDuration(slow)}`, lost && `−${lost} %`].filter(Boolean).join(' '))
+  const texts = impaired.map((link) =>
+    describeImpairment(link, inFigures, (from) => arrow(places[link.ends[from]], places[link.ends[1 - from]])),
+  )
   const boxes = impaired.map(({ ends: [a, b] }, i): LineLabel => {
     return { ends: [places[a], places[b]], width: (texts[i].length + 1) * size * 0.6, height: size * 1.4 }
   })
@@ -151,14 +174,11 @@ function LinkLine({ link, label, beliefs, layout: { places, radius }, waves, pic
   const [a, b] = link.ends.map((i) => places[i])
   const at = ends.map((n) => n.name).join(' ')
   const directions = link.directions ?? []
-  const { slow, lost } = impairmentOf(link)
   const deaf = directions.filter((w) => w.cut).length === 1 ? directions.find((w) => w.cut)!.to : undefined
   const status = {
     off: t('not connected'),
     cut: deaf ? t('cut in one direction: {node} does not hear the other', { node: deaf }) : tc('link', 'cut'),
-    slow: [slow && t('{time} slower', { time: formatDuration(slow) }), lost && t('{percent} % lost', { percent: lost })]
-      .filter(Boolean)
-      .join(', '),
+    slow: describeImpairment(link, inWords, (from) => `${ends[from].name} → ${ends[1 - from].name}`),
     whole: t('connected'),
     unrecorded: t('connection not recorded'),
   }[link.state]

@@ -156,12 +156,15 @@ function Line({ branch: { stones, lane, parentLane }, grid: { x, y, step } }: Br
   )
 }
 
+const bandRadius = (size: number): number => Math.max(7, 20 * size)
+
 /** Draws the dark band behind a branch's final blocks. */
 function FinalBand({ branch: { stones, lane }, others, grid }: BranchProps & { others: PlacedBranch[] }) {
   const { x, y, size, narrow } = grid
   const lastFinal = (list: Stone[]) => list.findLast((s) => s.final)!.height
   const [first, last] = [stones[0].height, lastFinal(stones)]
-  const [across, up] = [Math.max(5, (narrow ? 24 : 27) * size), Math.max(7, 20 * size)]
+  const across = Math.max(5, (narrow ? 24 : 27) * size)
+  const up = bandRadius(size)
   const conflicts = lane > 0 && others.some((b) => b.lane < lane && lastFinal(b.stones) >= first)
   const continued = !lane && others.some((b) => b.lane > 0 && b.stones[0].height > last)
   const text = conflicts ? t('final too') : t('final up to block {height}', { height: last })
@@ -184,17 +187,22 @@ function FinalBand({ branch: { stones, lane }, others, grid }: BranchProps & { o
 }
 
 /** Marks the stretches of a branch that are left out, each with its number of blocks. */
-function Gaps({ branch: { stones, lane }, grid: { x, y, columns, gap, narrow } }: BranchProps) {
+function Gaps({ branch: { stones, lane }, grid: { x, y, columns, gap, size, narrow } }: BranchProps) {
   const crossed = columns.gaps.filter(({ from, to }) => stones[0].height < from && to < stones.at(-1)!.height)
   return (
     <>
-      {crossed.map(({ from, to }) => (
-        <g key={from} class="left-out" transform={`translate(${x(from)} ${y(lane)})`}>
-          <rect x={-11} y={-4} width={22} height={8} />
-          <path d="M-6 0h.01M0 0h.01M6 0h.01" />
-          {gap >= 32 && !narrow && <text y={21}>{tn('{n} block', '{n} blocks', to - from + 1)}</text>}
-        </g>
-      ))}
+      {crossed.map(({ from, to }) => {
+        const isInBand = stones.some((s) => s.final && s.height > to)
+        const below = isInBand ? bandRadius(size) + 10 : 21
+        const fits = !narrow && gap >= below + 11
+        return (
+          <g key={from} class="left-out" transform={`translate(${x(from)} ${y(lane)})`}>
+            <rect x={-11} y={-4} width={22} height={8} />
+            <path d="M-6 0h.01M0 0h.01M6 0h.01" />
+            {fits && <text y={below}>{tn('{n} block', '{n} blocks', to - from + 1)}</text>}
+          </g>
+        )
+      })}
     </>
   )
 }

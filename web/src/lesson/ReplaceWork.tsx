@@ -29,7 +29,9 @@ export function ReplaceWork({ replaced, report }: Props) {
   const open = async (input: HTMLInputElement) => {
     const [file] = input.files!
     input.value = '' // so that choosing the same file again is a change
-    if (file) ask(await readHandIn(await textOf(file)))
+    if (!file) return
+    report('') // so that the same error is shown again
+    ask(await readHandIn(await textOf(file)))
   }
   if (pending) return <Question {...pending} answer={(yes) => (yes ? replace(pending.work) : setPending(undefined))} />
   return (

@@ -38,7 +38,11 @@ export function AddressPage({ id }: { id: string }) {
     >
       <p class="full id whole">{id}</p>
       {owner && <p class="full">{describeOwner(owner)}</p>}
-      <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>
+      <Table
+        class="history"
+        caption="History, newest first"
+        columns={['payment', 'time', 'received', 'spent', 'depth']}
+      >
         {rows.map((d) => (
           <tr key={d.txid}>
             {d.rewards > 1 ? <td>{d.rewards} rewards</td> : <IdCell to="payment" id={d.txid} />}

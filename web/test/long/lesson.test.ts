@@ -200,7 +200,7 @@ test('the first screen continues from a file, also in UTF-16', async (t) => {
   assertNoErrors(page)
 })
 
-test('on a phone, the question about a file is in view, and replaces the error about an earlier one', async (t) => {
+test('on a phone, the error about a file is in view, and so is the question that replaces it', async (t) => {
   const page = await visit(t, { ...phone, viewport: { width: 360, height: 640 } }, '#/lesson/split')
   const student = studentAt(page, { input: 'touch' })
   await student.press('Cut the network')
@@ -209,7 +209,9 @@ test('on a phone, the question about a file is in view, and replaces the error a
     await page.reload()
     const [button, picker] = [page.getByText('Continue from a file'), page.locator('input[type=file]')]
     await picker.setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a shopping list') })
-    await page.getByText('contains no work').waitFor()
+    const error = (await page.getByText('contains no work').boundingBox())!
+    assert.ok(error.y >= 0 && error.y + error.height <= 640, `the error on ${route} is outside the window`)
+    await screenshot(page, `no-work-${route.slice(2)}`)
     await button.evaluate((e) => e.scrollIntoView({ block: 'end' }))
     await picker.setInputFiles(oldWork)
     const { y, height } = (await page.getByRole('button', { name: 'Yes' }).boundingBox())!

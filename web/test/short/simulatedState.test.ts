@@ -84,6 +84,16 @@ test('the labels of crossing links do not cover each other', async (t) => {
   assert.ok(Math.abs(a.x - b.x) > a.width || Math.abs(a.y - b.y) > a.height, JSON.stringify([a, b]))
 })
 
+test('the band of final blocks does not cover the label of a gap', async (t) => {
+  const statements = 'validators kim lou max\nat 10s cut kim lou max | ned\n'
+  const page = await openRun(t, statements, 400)
+  const label = (await page.locator('.tree .left-out text').first().boundingBox())!
+  const band = (await page.locator('.tree .band rect').first().boundingBox())!
+  await screenshot(page, 'final-gap')
+  assert.ok(band.x < label.x && label.x < band.x + band.width, 'the gap is not among the final blocks')
+  assert.ok(label.y >= band.y + band.height, JSON.stringify([label, band]))
+})
+
 test('the editor asks before it replaces a typed text, and shows an error once, until it is corrected', async (t) => {
   const page = await openRun(t, '', 0)
   const field = page.getByLabel('Text of the scenario')
