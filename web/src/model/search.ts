@@ -26,6 +26,7 @@ type Ids = { payment: string[]; block: string[] }
 const minIdLength = 4 // minimum number of hex digits in a shortened ID
 const heightPattern = /^\d{1,7}$/ // such a number is only a height, because it could match an ID by chance
 const namePattern = /^[A-Z][A-Z0-9]{0,15}$/i // of a payment; an address is longer
+const addressEnd = /^[02-9ac-hj-np-z]{1,20}$/ // the alphabet of bech32, which lacks the 1 that ends a prefix
 const searchedNames = 2000 // number of the newest payments that are searched for a name
 const searchedDepth = 20_000 // in blocks
 const searchedBodies = 20_000 // number of transactions that are searched for a shortened address
@@ -59,12 +60,13 @@ function idPattern(text: string): RegExp | undefined {
 }
 
 /**
- * Returns the pattern of the addresses that a text such as "dcrn1qab3x…" or "…k7m2p" stands for. A text that could be an
- * ID counts only if it has the length with which the page names an address, because this search is slow.
+ * Returns the pattern of the addresses that a text such as "dcrn1qab3x…", "…k7m2p" or "k7m2p" stands for. A text that
+ * could be an ID counts only if it has the length with which the page names an address, because this search is slow.
  */
 function addressPattern(text: string): RegExp | undefined {
   const form = /^(?:([a-z]+1)([a-z0-9]{0,20}))?(?:…([a-z0-9]*))?$/
-  const [, prefix = '', first = '', last = ''] = form.exec(text.toLowerCase()) ?? []
+  const marked = text.toLowerCase().replace(addressEnd, '…$&')
+  const [, prefix = '', first = '', last = ''] = form.exec(marked) ?? []
   if (first.length + last.length < addressTail) return undefined
   if (idPattern(text) && last.length !== addressTail) return undefined
   return new RegExp(`^${prefix}${first}.*${last}$`)

@@ -11,14 +11,15 @@ import { formatList, formatNumber, formatSignificant, formatTime, plural } from 
 
 type ReorgLogEntry = RpcReorgRecord & { node?: string } // a lab adds the name of the node that reorganised
 
+// A node records each fate once, so these are in the past tense. A payment's own page has its present state.
 const fates: { [fate: string]: string } = {
-  confirmed: 'in a block again',
-  returned: 'waits again',
-  conflicted: 'excluded',
-  replaced: 'replaced',
-  dropped: 'dropped',
-  evicted: 'pushed out',
-  expired: 'waited too long',
+  confirmed: 'was confirmed again',
+  returned: 'had to wait again',
+  conflicted: 'was excluded',
+  replaced: 'was replaced',
+  dropped: 'was dropped',
+  evicted: 'was pushed out',
+  expired: 'had waited too long',
 }
 
 /** Merges the log entries of nodes that switched from the same old tip to the same new tip. */
@@ -116,7 +117,12 @@ function BlockList({ class: kind, label, ids, count }: { class: string; label: s
 
 function Fates({ transactions }: Pick<ReorgLogEntry, 'transactions'>) {
   return (
-    <Table class="fates" caption="What became of the payments" columns={['payment', 'fate', 'why']} hide="columns">
+    <Table
+      class="fates"
+      caption="What happened to the payments at that moment"
+      columns={['payment', 'fate', 'why']}
+      hide="columns"
+    >
       {transactions.map((t) => (
         <tr key={t.txid} class={t.fate}>
           <IdCell to="payment" id={t.txid} />

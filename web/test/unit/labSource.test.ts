@@ -101,13 +101,16 @@ test('the search finds an address in each form in which it is shortened', async 
   const { store } = await openLab(t)
   const find = async (text: string) => (await search(store, cleanInput(text))).matches
   const [head, tail] = [address.slice(0, 16), address.slice(-5)] // the tail could also end an ID
-  for (const text of [`${head}…`, `${head}...`, head, `…${tail}`, `${address.slice(0, 11)}…${address.slice(-6)}`])
+  for (const text of [`${head}…`, `${head}...`, head, `…${tail}`, tail, `${address.slice(0, 11)}…${address.slice(-6)}`])
     assert.deepEqual(await find(text), [{ kind: 'address', id: address }], text)
   for (const text of ['dcrn1…', 'dcrn1qqqqqqqqqqq…', '…qqqqq']) assert.deepEqual(await find(text), [], text)
 })
 
 test('the history has the same times however late the first answer comes, and however wrong a clock is', async (t) => {
-  const skewed = (ms: number) => ({ ahead: ms, faults: { ...noFaults, skew_ms: { ann: ms, ben: ms } } })
+  const skewed = (ms: number) => {
+    const faults = { ...noFaults, skew_ms: { ann: ms, ben: ms } }
+    return { ahead: ms, faults, past: [{ at: -5000, text: '', effect: { action: 'skew' }, faults }] }
+  }
   const browserIsBehind = { ahead: 7000 }
   for (const state of [
     { delay: 3000 },
