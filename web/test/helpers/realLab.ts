@@ -85,6 +85,10 @@ export class RealLab {
     await this.takeOver(this.nodes)
   }
 
+  status(): Promise<string> {
+    return this.run('status')
+  }
+
   async apply(...event: string[]): Promise<void> {
     this.story.push(event.join(' '))
     await this.run(...event)
