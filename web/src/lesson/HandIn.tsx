@@ -61,10 +61,7 @@ export function HandIn() {
           {t('Copy as text')}
         </button>
       </p>
-      <ReplaceWork
-        replaced={(fromFile) => report(fromFile ? t('The work from the file is restored.') : '')}
-        report={report}
-      />
+      <ReplaceWork replaced={(fromFile) => report(fromFile ? t('The work from the file is restored.') : '')} />
     </section>
   )
 }

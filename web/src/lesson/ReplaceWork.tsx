@@ -1,28 +1,25 @@
 // The buttons that replace the work in the browser with that of a file, or with none.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { ErrorMessage } from '../components/ErrorMessage'
 import { isBegun, type Work } from '../model/work'
 import { readHandIn, textOf } from '../sim/handIn'
 import { t } from '../text/catalogue'
 import { describeWork } from './summary'
 import { useLesson } from './useChapter'
 
-interface Props {
-  replaced: (fromFile: boolean) => void
-  report: (error: string) => void // called with '' when a new attempt begins
-}
-
 /** Asks first if work would be lost. */
-export function ReplaceWork({ replaced, report }: Props) {
+export function ReplaceWork({ replaced }: { replaced: (fromFile: boolean) => void }) {
   const { workbook } = useLesson()
   const picker = useRef<HTMLInputElement>(null)
   const [pending, setPending] = useState<{ work?: Work }>()
+  const [error, setError] = useState('')
   const replace = (work?: Work) => {
     workbook.replace(work)
     setPending(undefined)
     replaced(!!work)
   }
   const ask = (work?: Work) => {
-    report('')
+    setError('')
     if (isBegun(workbook.work)) setPending({ work })
     else replace(work)
   }
@@ -30,27 +27,30 @@ export function ReplaceWork({ replaced, report }: Props) {
     const [file] = input.files!
     input.value = '' // so that choosing the same file again is a change
     if (!file) return
-    report('') // so that the same error is shown again
+    setError('') // so that the same error is shown again
     ask(await readHandIn(await textOf(file)))
   }
   if (pending) return <Question {...pending} answer={(yes) => (yes ? replace(pending.work) : setPending(undefined))} />
   return (
-    <div class="replace">
-      <input
-        ref={picker}
-        type="file"
-        hidden
-        onChange={(e) => open(e.currentTarget).catch((e: Error) => report(e.message))}
-      />
-      <button class="link-like" onClick={() => picker.current!.click()}>
-        {t('Continue from a file')}
-      </button>
-      {(isBegun(workbook.work) || workbook.work.name) && (
-        <button class="link-like" onClick={() => ask()}>
-          {t('Not you? Start afresh')}
+    <>
+      <div class="replace">
+        <input
+          ref={picker}
+          type="file"
+          hidden
+          onChange={(e) => open(e.currentTarget).catch((e: Error) => setError(e.message))}
+        />
+        <button class="link-like" onClick={() => picker.current!.click()}>
+          {t('Continue from a file')}
         </button>
-      )}
-    </div>
+        {(isBegun(workbook.work) || workbook.work.name) && (
+          <button class="link-like" onClick={() => ask()}>
+            {t('Not you? Start afresh')}
+          </button>
+        )}
+      </div>
+      <ErrorMessage text={error} />
+    </>
   )
 }
 

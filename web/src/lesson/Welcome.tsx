@@ -1,7 +1,6 @@
 // The first screen: a running network, and one button.
 import type { ComponentChildren } from 'preact'
-import { useMemo, useRef, useState } from 'preact/hooks'
-import { ErrorMessage } from '../components/ErrorMessage'
+import { useMemo, useRef } from 'preact/hooks'
 import { Caption } from '../components/Face'
 import { Tree } from '../components/Tree'
 import { useFocusRecovery, useTitle } from '../hooks/common'
@@ -34,7 +33,6 @@ export function Welcome() {
   const beliefs = beliefsOf(run.scene, { turnedFor: 200 })
   const forked = beliefs.nodes.some((n) => isRival(n.face))
   const begun = isBegun(workbook.work)
-  const [error, setError] = useState('')
   return (
     <div class="lesson">
       <Headline
@@ -55,8 +53,7 @@ export function Welcome() {
         <p class="lesson-note">
           {rich('Eight short chapters, or {play}', { play: <a href="#/">{t('play freely')}</a> })}
         </p>
-        <ReplaceWork replaced={(fromFile) => fromFile && (location.hash = '#/lesson')} report={setError} />
-        <ErrorMessage text={error} />
+        <ReplaceWork replaced={(fromFile) => fromFile && (location.hash = '#/lesson')} />
         {translationCredit && <p class="lesson-note">{translationCredit}</p>}
       </Invitation>
       <TimeStrip clock={clock}>
