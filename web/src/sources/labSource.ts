@@ -210,6 +210,8 @@ export class LabSource implements Source {
   private merge(answers: Map<string, unknown>, statuses: Map<string, unknown>, asked: number): TimelineUpdate {
     const now = this.now()
     const { nodes, faults } = this.network!
+    const readings = successes<TimelineUpdate>([...answers.values()]).map((timeline) => timeline.now)
+    const ahead = clockOffset(readings, asked, now)
     const parts = nodes.map(({ name, peer }): NodeTimeline => {
       const guest = this.guests.find((g) => g.name === name)
       if (guest) return guestTimeline(guest, nodes.find((n) => n.name === guest.via && answers.has(n.name))?.peer, now)
@@ -219,7 +221,6 @@ export class LabSource implements Source {
         this.cursors.set(name, timeline.cursor)
         this.unanswered.delete(name)
       } else if (!this.unanswered.has(name)) this.unanswered.set(name, now)
-      const ahead = timeline ? clockOffset(timeline.now, asked, now) : 0
       const silent = isStopped(faults, name) || this.isSilent(name)
       return { id: peer, name, timeline, silent, ahead }
     })

@@ -204,12 +204,14 @@ export class TimelineMerger {
 }
 
 /**
- * Returns how far a node's clock is ahead of the browser's, in ms. The node has read it at some time between `asked` and
- * `answered`, so a slow response proves no difference.
+ * Returns how far the lab's clock is ahead of the browser's, in ms. Its nodes have read it at some time between `asked`
+ * and `answered`, so a slow response proves no difference. The closest reading counts, because that of a node whose
+ * skew has just changed can be off.
  */
-export function clockOffset(reading: number, asked: number, answered: number): number {
-  const agrees = reading > asked - clockTolerance && reading < answered + clockTolerance
-  return agrees ? 0 : reading - Math.round((asked + answered) / 2)
+export function clockOffset(readings: number[], asked: number, answered: number): number {
+  const middle = Math.round((asked + answered) / 2)
+  const [offset = 0] = readings.map((reading) => reading - middle).sort((a, b) => Math.abs(a) - Math.abs(b))
+  return Math.abs(offset) < answered - middle + clockTolerance ? 0 : offset
 }
 
 /** Returns the earlier of two times, ignoring 0 and undefined. */
