@@ -146,7 +146,7 @@ func (c *screenCheck) checkOmissions(columns []balanceColumn) {
 }
 
 func (c *screenCheck) readBalances(heading string, rows []string) (columns []balanceColumn) {
-	for _, text := range separatorPattern.Split(heading, -1) {
+	for _, text := range separatorPattern.Split(basePattern.ReplaceAllString(heading, ""), -1) {
 		columns = append(columns, balanceColumn{text, c.nodesOf(text, heading), map[string]balanceCell{}})
 	}
 	for _, row := range rows {
