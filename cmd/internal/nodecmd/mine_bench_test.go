@@ -9,7 +9,7 @@ func TestDescribeFastestGivesOnlyMeasuredRates(t *testing.T) {
 	const fastest = "\nIts fastest kernel in this run is b."
 	for want, rates := range map[string][]kernelRate{
 		"10 MH/s on 1 thread, and at 30 MH/s on all 4 cores." + fastest: {{"a", 1, 12}, {"a", 4, 20}, {"b", 1, 10}, {"b", 4, 30}},
-		"10 MH/s on 1 thread, and at 9 MH/s on all 2 cores.":            {{"b", 1, 10}, {"b", 2, 9}},
+		"10 MH/s on 1 thread, and at 9 MH/s on both cores.":             {{"b", 1, 10}, {"b", 2, 9}},
 		"30 MH/s on 3 threads." + fastest:                               {{"a", 3, 20}, {"b", 3, 30}},
 		"20 MH/s on 1 thread.":                                          {{"a", 1, 20}},
 	} {
