@@ -154,6 +154,7 @@ type Status struct {
 	Listen      string
 	Connections int // number of open connections, including those without a login
 	Workers     []Worker
+	Total       Worker // only the sums of shares and blocks since the start, which never fall
 }
 
 // Status returns the number of open connections and the statistics of all workers.
@@ -161,7 +162,8 @@ func (s *Server) Status() Status {
 	s.mu.Lock()
 	n := len(s.open)
 	s.mu.Unlock()
-	return Status{Listen: s.Addr(), Connections: n, Workers: s.workers.list(time.Now())}
+	list, total := s.workers.list(time.Now())
+	return Status{Listen: s.Addr(), Connections: n, Workers: list, Total: total}
 }
 
 // accept accepts connections until the listener is closed.

@@ -372,9 +372,14 @@ func TestNumberOfRememberedWorkersIsBounded(t *testing.T) {
 		if !at.login(name, node, start) {
 			t.Fatalf("no room for worker %d", i)
 		}
+		at.countRefused(name, start, lowDifficulty)
+		at.updateStats(name, start, func(r *workerRecord) { r.Blocks++ })
 		at.logout(name, start)
 	}
-	list := at.list(start)
+	list, total := at.list(start)
+	if total != (Worker{Low: 3 * maxWorkers, Blocks: 3 * maxWorkers}) {
+		t.Errorf("the total lacks the evicted workers: %+v", total)
+	}
 	if len(list) != maxWorkers || list[len(list)-1].Name != "stays" {
 		t.Errorf("%d workers are known", len(list))
 	}

@@ -30,10 +30,21 @@ type Worker struct {
 	Difficulty  float64       // difficulty of the last accepted share; 1 is the target 0xFFFF·2²⁰⁸
 }
 
+func (w *Worker) addCounts(other *Worker) {
+	w.Accepted += other.Accepted
+	w.Stale += other.Stale
+	w.Duplicate += other.Duplicate
+	w.Low += other.Low
+	w.Invalid += other.Invalid
+	w.Blocks += other.Blocks
+	w.Lost += other.Lost
+}
+
 // workers contains the statistics of all login names.
 type workers struct {
-	mu sync.Mutex
-	m  map[string]*workerRecord
+	mu      sync.Mutex
+	m       map[string]*workerRecord
+	evicted Worker // only the sums of the counters
 }
 
 type workerRecord struct {
@@ -81,6 +92,7 @@ func (ws *workers) evictOldest() bool {
 		}
 	}
 	if oldest != nil {
+		ws.evicted.addCounts(&oldest.Worker)
 		delete(ws.m, oldest.Name)
 	}
 	return oldest != nil
@@ -126,15 +138,17 @@ func (ws *workers) countRefused(name string, now time.Time, why *protocolError) 
 	})
 }
 
-// list returns all workers, sorted by name.
-func (ws *workers) list(now time.Time) []Worker {
+// list returns the workers, sorted by name, and the sums of their counters, including those of evicted names.
+func (ws *workers) list(now time.Time) (list []Worker, total Worker) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	list := make([]Worker, 0, len(ws.m))
+	list = make([]Worker, 0, len(ws.m))
+	total = ws.evicted
 	for _, r := range ws.m {
 		r.HashRate = r.hashrate.rate(now)
 		list = append(list, r.Worker)
+		total.addCounts(&r.Worker)
 	}
 	slices.SortFunc(list, func(a, b Worker) int { return strings.Compare(a.Name, b.Name) })
-	return list
+	return list, total
 }

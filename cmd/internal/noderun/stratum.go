@@ -51,14 +51,14 @@ func (ss *stratumServer) Renew() { ss.server.Renew() }
 // Status returns the status of the Stratum server, in the form that the RPC interface uses.
 func (ss *stratumServer) Status() rpc.StratumStatus {
 	s := ss.server.Status()
-	sum := rpc.StratumStatus{Listen: s.Listen, Connections: s.Connections, Workers: make([]rpc.StratumWorker, len(s.Workers))}
+	sum := rpc.StratumStatus{
+		Listen: s.Listen, Connections: s.Connections, Workers: make([]rpc.StratumWorker, len(s.Workers)),
+		Shares: sharesOf(&s.Total), Found: s.Total.Blocks, Lost: s.Total.Lost,
+	}
 	for i := range s.Workers {
 		w := ss.workerInfo(&s.Workers[i])
 		sum.Workers[i] = w
 		sum.Hashrate += w.Hashrate
-		sum.Found += w.Found
-		sum.Lost += w.Lost
-		sum.Shares.Add(w.Shares)
 	}
 	return sum
 }
@@ -66,9 +66,13 @@ func (ss *stratumServer) Status() rpc.StratumStatus {
 func (ss *stratumServer) workerInfo(w *stratum.Worker) rpc.StratumWorker {
 	return rpc.StratumWorker{
 		Name: w.Name, Pay: ss.cfg.Params.FormatAddress(w.Pay), Connections: w.Connections, Hashrate: uint64(w.HashRate),
-		Shares: rpc.Shares{Accepted: w.Accepted, Stale: w.Stale, Duplicate: w.Duplicate, Low: w.Low, Invalid: w.Invalid},
+		Shares: sharesOf(w),
 		Found:  w.Blocks, Lost: w.Lost, Difficulty: w.Difficulty, Last: seconds(w.Last),
 	}
+}
+
+func sharesOf(w *stratum.Worker) rpc.Shares {
+	return rpc.Shares{Accepted: w.Accepted, Stale: w.Stale, Duplicate: w.Duplicate, Low: w.Low, Invalid: w.Invalid}
 }
 
 // seconds returns t in seconds since 1970, or 0 if t is the zero time.
