@@ -82,7 +82,7 @@ function SideHeading({ side, beliefs, hasSums }: { side: Side; beliefs: Beliefs;
       class="view"
       title={`${names.join(', ')}: as ${asked.name} sees it at block ${formatNumber(height)}`}
     >
-      {hasSums && <span class="soft">since then, on </span>}
+      {hasSums && <span class="soft">+ changes on </span>}
       <span class="viewers">
         <Glyph face={faceOf(beliefs, asked.name)} />{' '}
         {names.length > 3 ? plural(names.length, 'node', 'nodes') : names.join(' ')}
