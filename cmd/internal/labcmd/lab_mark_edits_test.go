@@ -14,6 +14,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/class/lesson"
 	"cairn/test/testfile"
 )
 
@@ -34,7 +35,6 @@ type author struct {
 	typed     []string // the names that she types
 	prefix    string   // of her files' names
 	number    uint64
-	handedIn  []version
 	corrected []string // the names that the teacher has given her
 }
 
@@ -48,7 +48,7 @@ type savedWork struct {
 type touchedRow struct {
 	author  *author
 	partner string            // the student for whom the row was copied, if any
-	edits   map[string]string // the marks that the teacher has written, by their titles
+	edits   map[string]string // the marks that the teacher has written, by their titles; "" once a hand-in repeats one
 }
 
 // remarkTitle is the teacher's own column, in which she numbers the rows that she touches.
@@ -107,7 +107,23 @@ func (b *markBooks) handIn() {
 	b.Log("save", name, w.typed, w.version)
 	saveIn(b.T, b.dir, name, w.file(b.T, w.typed, a.number))
 	b.files[name] = w
-	a.handedIn = append(a.handedIn, w.version)
+	for _, row := range b.touched {
+		for title, value := range row.edits {
+			if row.author == a && row.partner == "" && w.repeats(title, value) {
+				row.edits[title] = ""
+			}
+		}
+	}
+}
+
+// repeats reports whether the work gets the given value in a column of marks.csv.
+func (v version) repeats(title, value string) bool {
+	number, isAnswer := strings.CutPrefix(title, "closing answer ")
+	if !isAnswer {
+		return len(v.answers) > slices.Index(lesson.Chapters, lesson.Deep) && v.isSafe == (value == "solved")
+	}
+	i := must(strconv.Atoi(number)) - 1
+	return i < len(v.answers) && v.answers[i] == (value == "1")
 }
 
 // moveFile copies, renames or deletes a file. The folder keeps at least one.
@@ -283,7 +299,7 @@ func (b *markBooks) checkTouchedRows(grades []tableRow) {
 			}
 		}
 		for title, value := range row.edits {
-			if !slices.ContainsFunc(own, func(g tableRow) bool { return row.isAccountedFor(g, i+2, title) }) {
+			if value != "" && !slices.ContainsFunc(own, func(g tableRow) bool { return row.isAccountedFor(g, i+2, title) }) {
 				b.Errorf("%q in %s of row %d neither counts nor is named", value, title, i+2)
 			}
 		}
@@ -367,10 +383,21 @@ func TestLabMarkNamesCorrectionThatJoinedNamesOverride(t *testing.T) {
 	wantIn(t, dir, "grades.csv", "\nÁlvaro Núñez,8,")
 }
 
+func TestLabMarkNamesMarkOfDeletedRowAndCountsTheOthers(t *testing.T) {
+	dir := t.TempDir()
+	markFile(t, dir, "ada.txt", fullWork.file(t, "Ada", 1))
+	replaceIn(t, dir, "marks.csv", strings.SplitAfter(testfile.Text(t, dir, "marks.csv"), "\n")[1], "")
+	replaceIn(t, dir, "marks.csv", "safe,1,solved", "safe,1,not solved")
+	markFile(t, dir, "bo.txt", oneAnswer(t, "Bo", 2, true)).
+		Expect(t, cmdutil.ExitOK, "it no longer has the mark of Ada (chapters finished)\n")
+	wantIn(t, dir, "grades.csv", "\nAda,,,,,,,,,,,,,0,")
+}
+
 func TestLabMarkDropsUnreadableFileThatLaterDownloadReplaces(t *testing.T) {
 	const ada, bo = "Ada L_7_assignsubmission_file/", "Bo M_8_assignsubmission_file/"
 	dir := t.TempDir()
-	markFile(t, dir, "first.zip", zipOf(t, ada+"a.pdf", "%PDF", bo+"b.pdf", "%PDF", "c.pdf", "%PDF")).Expect(t, cmdutil.ExitOK, "3 unreadable")
+	markFile(t, dir, "first.zip", zipOf(t, ada+"a.pdf", "%PDF", bo+"b.pdf", "%PDF", "c.pdf", "%PDF")).
+		Expect(t, cmdutil.ExitOK, "3 unreadable")
 	markFile(t, dir, "second.zip", zipOf(t, ada+"a.txt", oneAnswer(t, "Ada", 1, true), "d.txt", oneAnswer(t, "Di", 2, true))).
 		Expect(t, cmdutil.ExitOK, "2 unreadable")
 	wantIn(t, dir, "grades.csv", "\nAda,1,1,1,,,1,,,,,,,,,,,,Ada L_7,") // without a note

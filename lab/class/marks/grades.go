@@ -32,6 +32,7 @@ var Grades = &Layout{
 	titles:   gradeTitles,
 	required: 2,
 	added:    []string{account, source},
+	marks:    slices.Concat([]string{finished}, gradedExercises),
 	matches: []func(was, now cells) bool{
 		sameID,
 		func(was, now cells) bool { return was[fingerprint] == "" && sameGrades(was, now) },
@@ -67,7 +68,10 @@ func gradesLayout(earlier []*Student) *Layout {
 		return sameGrades(was, now) || i >= 0 && agrees(was, now, earlier[i].oldGrades(was))
 	}
 	l.outranks = func(was, now cells) bool { // until the student's files are marked again, the list lacks answers and account
-		return now[finished] == "" && (was[finished] != "" || was[fingerprint]+now[account] == "" && !l.repeats(was, now))
+		if was[fingerprint] != "" || now[finished] != "" {
+			return false
+		}
+		return was[finished] != "" || (now[account] == "" && !l.repeats(was, now))
 	}
 	return &l
 }

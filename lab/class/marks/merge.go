@@ -27,7 +27,7 @@ func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) (report Re
 	own := t.ownColumns()
 	for _, s := range saved {
 		if s.isObsolete(sourceIsGone) {
-			report.add(s, nil)
+			report.Removed = append(report.Removed, s.was[student])
 			continue
 		}
 		kept := s.now != nil && !t.update(&s)
@@ -38,7 +38,7 @@ func (t *Table) merge(results []cells, sourceIsGone func(cells) bool) (report Re
 		after.kept = kept
 		after.line = len(t.above) + 1 + len(t.rows)
 		t.merged = append(t.merged, after)
-		report.add(s, &after)
+		report.add(s, after, t.layout.marks)
 	}
 	return report
 }

@@ -13,17 +13,21 @@ type Report struct {
 	Kept    []string   // the students whose rows differ from their results
 	Renamed []NamePair // the rows that have got another student's name
 	Removed []string   // the students whose rows were removed
+	Emptied []string   // the marks that were removed from other rows, such as "Ada (safe)"
 }
 
 // NamePair has the student's name in a row before and after a change.
 type NamePair struct{ From, To string }
 
-// add records what a merge has done with a row. after is nil if the row was removed.
-func (r *Report) add(before savedRow, after *savedRow) {
+// add records what a merge has done with a row that stays. marks is Layout.marks.
+func (r *Report) add(before, after savedRow, marks []string) {
 	name := before.was[student]
+	for _, title := range marks {
+		if before.was[title] != "" && after.was[title] == "" {
+			r.Emptied = append(r.Emptied, fmt.Sprintf("%s (%s)", after.was[student], title))
+		}
+	}
 	switch {
-	case after == nil:
-		r.Removed = append(r.Removed, name)
 	case after.kept:
 		r.Kept = append(r.Kept, cmp.Or(after.was[student], after.now[student]))
 	case name != "" && nameKey(name) != nameKey(after.was[student]):
@@ -44,6 +48,9 @@ func (r Report) write(w io.Writer) {
 	}
 	if len(r.Removed) > 0 {
 		fmt.Fprintf(w, "it no longer has the row of %s\n", joinNames(r.Removed))
+	}
+	if len(r.Emptied) > 0 {
+		fmt.Fprintf(w, "it no longer has the mark of %s\n", joinNames(r.Emptied))
 	}
 }
 

@@ -34,6 +34,7 @@ type Layout struct {
 	titles   []string // the columns that every version has written
 	added    []string // the columns of later versions, which a table gets when a row needs one of them
 	required int      // number of the first titles by which a table is recognised
+	marks    []string // the columns whose emptied cells a merge reports
 
 	// matches lists the ways in which a saved row can belong to a result, from the most to the least certain.
 	// Only rows that share one of their keys are compared.
