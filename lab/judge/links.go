@@ -84,6 +84,11 @@ func (t *timeline) affectsNamedOrOtherLinks(f *linkFault, e *event) (named, othe
 	return named, others
 }
 
+// restoresLinks reports whether the event is a heal, or a `lose 0%` that has ended a loss.
+func (e *event) restoresLinks() bool {
+	return e.Action == scenario.Heal || (e.OnlyEndsLoss() && e.whyIdle == "")
+}
+
 // applyToLinks applies an event to the period c, which begins with it.
 func (t *timeline) applyToLinks(e *event, c *conditions) {
 	lifted := false

@@ -217,6 +217,17 @@ func TestLossOfNothingIsNoFaultAndEndsEarlierLoss(t *testing.T) {
 	}
 }
 
+func TestLossOfNothingLeavesAsMuchTimeToAgreeAsHeal(t *testing.T) {
+	const events = "nodes ann ben\nblocks every 1s\nuntil 60200ms\nat 1s lose 100%\nat 5s ann pays ben 1 as P\nat 60s "
+	const expectations = "\nexpect all agree\nexpect P is confirmed\nexpect by 60s: all agree"
+	for seed := uint64(1); seed <= 3; seed++ {
+		healed, ended := play(t, events+"heal"+expectations, seed), play(t, events+"lose 0%"+expectations, seed)
+		if !slices.Equal(ended.Checks, healed.Checks) {
+			t.Errorf("seed %d: the checks are %+v, but after a heal %+v", seed, ended.Checks, healed.Checks)
+		}
+	}
+}
+
 func TestChecksOfSimulatedRunCountItsBlocksAndClaimNoProofOfWork(t *testing.T) {
 	r := play(t, "nodes 2\nuntil 20s\nat 1s node1 pays node2 1", 1)
 	whole, valid := r.Checks[0], r.Checks[1]
