@@ -91,7 +91,7 @@ func (t *tree) decodeBlock(b *block) bool {
 		known := t.validated(b.id)
 		b.header, b.miner, b.state = known.Header, known.Miner, known.State
 		for _, tx := range known.Txs {
-			t.indexConfirmedPayment(b, tx.ID(), tx.Tx())
+			t.indexPaymentInBlock(b, tx.ID(), tx.Tx())
 		}
 		return true
 	}
@@ -109,12 +109,12 @@ func (t *tree) decodeBlock(b *block) bool {
 		b.reward += out.Value
 	}
 	for _, tx := range body.Txs {
-		t.indexConfirmedPayment(b, tx.ID(), tx)
+		t.indexPaymentInBlock(b, tx.ID(), tx)
 	}
 	return true
 }
 
-func (t *tree) indexConfirmedPayment(b *block, id chain.Hash, tx *chain.Tx) {
+func (t *tree) indexPaymentInBlock(b *block, id chain.Hash, tx *chain.Tx) {
 	t.indexInputs(id, tx)
 	b.txs = append(b.txs, id)
 	t.blocksWith[id] = append(t.blocksWith[id], b.id)

@@ -101,9 +101,9 @@ func (j *Judge) measureSide(nodes []*node, s span, agreed int64) Side {
 			continue
 		}
 		side.Served++
-		confirmed := func(n *node) bool { return j.tree.paymentDepth(n.tipAt(s.to-1), *r.ID) > 0 }
+		inBlock := func(n *node) bool { return j.tree.paymentDepth(n.tipAt(s.to-1), *r.ID) > 0 }
 		missing := func(n *node) bool { return !n.goneAt(j.end) && j.tree.paymentDepth(n.tipAt(j.end), *r.ID) <= 0 }
-		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, confirmed) {
+		if undoneInCut[*r.ID] == 0 && !slices.ContainsFunc(nodes, inBlock) {
 			continue
 		}
 		side.InBlock++
