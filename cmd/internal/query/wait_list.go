@@ -34,7 +34,7 @@ type listWaiter struct {
 	reorgs int // the node's number of reorganisations before these queries
 
 	unresolved int               // number of arguments after ids; the first of them is abbreviated, and matches no id yet
-	search     *cmdutil.IDSearch // resolves them
+	search     *cmdutil.IDSearch // resolves them; the first query starts it, so that the time limit covers it
 }
 
 func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
@@ -50,14 +50,28 @@ func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
 	if l.unresolved == 0 {
 		return l.queryAll(ctx, node)
 	}
-	if err := l.search.Retry(ctx, node); err != nil {
+	if err := l.resolve(ctx, node); err != nil {
 		return WaitResult{}, err
 	}
-	l.ids, l.unresolved = l.search.IDs()
 	if sought, isMissing := l.search.Missing(); isMissing {
 		return l.queryBefore(ctx, node, sought)
 	}
 	return l.queryAll(ctx, node)
+}
+
+// resolve searches for the ids that are missing.
+func (l *listWaiter) resolve(ctx context.Context, node *rpc.Client) error {
+	if !l.waiter.hasSearched {
+		if err := l.search.Start(ctx); err != nil {
+			return err
+		}
+		_, l.waiter.hasSearched = l.search.Missing()
+	}
+	if err := l.search.Retry(ctx, node); err != nil {
+		return err
+	}
+	l.ids, l.unresolved = l.search.IDs()
+	return nil
 }
 
 // queryBefore returns the result for the first id that is not agreed, which is at the latest the one that is missing.

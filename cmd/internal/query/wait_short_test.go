@@ -1,16 +1,19 @@
 package query
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // A chainNode is a fake node whose findids finds nothing, so that only a scan of its blocks finds the payment "tx".
@@ -121,8 +124,11 @@ func TestWaitEndsIfShortIDBecomesAmbiguous(t *testing.T) {
 }
 
 func TestWaitTimesOutAfterOneScanForAllShortIDs(t *testing.T) {
-	n := newChainNode(t, 250)
-	s := cmdtest.RunContext(t, t.Context(), "--data-dir", n.Dir, "wait", "deadbeef", "feedface", "--timeout", "1ms")
+	var n *chainNode
+	s := testproc.UntilAnswered([]string{"wait", "deadbeef", "feedface", "--timeout", "100ms"}, func(args []string) cmdtest.Result {
+		n = newChainNode(t, 250)
+		return cmdtest.RunContext(t, t.Context(), append(args, "--data-dir", n.Dir)...)
+	})
 	s.Expect(t, cmdutil.ExitUnknown, "looking for 2 ids", "timed out after", "no transaction or block with the id deadbeef")
 	if got := n.Count("getblock"); got != 250 {
 		t.Errorf("%d blocks were read", got)
@@ -132,6 +138,19 @@ func TestWaitTimesOutAfterOneScanForAllShortIDs(t *testing.T) {
 	if _, hasID := got["txid"]; s.Code != cmdutil.ExitUnknown || got["result"] != "unknown" || hasID {
 		t.Errorf("%+v", s)
 	}
+}
+
+func TestWaitTimesOutDuringFirstScan(t *testing.T) {
+	n := newChainNode(t, 3)
+	ctx, release := context.WithTimeout(t.Context(), time.Minute)
+	defer release()
+	n.Answers["getblockcount"] = func([]json.RawMessage) any {
+		<-ctx.Done()
+		return cmdtest.HangUp
+	}
+	s := cmdtest.RunContext(t, ctx, "--data-dir", n.Dir, "wait", "deadbeef", "--timeout", "200ms")
+	s.Expect(t, cmdutil.ExitUnknown, "timed out after")
+	s.ExpectAbsent(t, "knows no transaction")
 }
 
 func TestWaitReportsRivalOfIDBeforeMissingOne(t *testing.T) {
