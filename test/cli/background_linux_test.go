@@ -114,6 +114,14 @@ func TestNodeStartRepeatsForegroundStartFromAnyFolder(t *testing.T) {
 	expectText(t, testfile.Text(t, y.path("shop", "start.json.damaged")), strayComma)
 }
 
+func TestNodeStartNamesSourceOfWrongValue(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts a node three times"), chain.Regtest())
+	y.fails("env CAIRN_NICE=20 cairn node start ben", "ben did not start: CAIRN_NICE 20: give a number")
+	testfile.Write(t, y.path("wrong.toml"), "\nnat = false\n")
+	y.fails("cairn node start ben --config '"+y.path("wrong.toml")+"'", `wrong.toml, line 2: nat "false": choose`)
+	y.fails("env CAIRN_NICE=5 cairn node start ben --nice 20", "ben did not start: --nice 20")
+}
+
 func TestNodeNamesInPaymentsPeersAndReset(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts three nodes twice"), chain.Regtest())
 	y.fails("cairn node start ben --hashrate fast", `ben did not start: --hashrate "fast"`)

@@ -1,8 +1,10 @@
 package cmdutil
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -44,13 +46,14 @@ func (env *Env) Setter(flag string) string {
 	return "the flag --" + flag
 }
 
-// nameAsWritten returns the variable, or the config file's line and key, that has set a flag. Without one, it returns
-// the flag itself.
-func (env *Env) nameAsWritten(flag flagname.Wrong) string {
+// WithSourceOfFlag returns the text of an error. If it is about a flag's wrong value that has come from a variable or
+// the config file, the text names that variable, or that line and key, in place of the flag.
+func (env *Env) WithSourceOfFlag(err error) string {
+	flag, _ := errors.AsType[flagname.Wrong](err)
 	if f := env.flags.Lookup(string(flag)); f != nil && len(f.Annotations[writtenAs]) > 0 {
-		return f.Annotations[writtenAs][0]
+		return strings.Replace(err.Error(), flag.Error(), f.Annotations[writtenAs][0], 1)
 	}
-	return flag.Error()
+	return err.Error()
 }
 
 // ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.

@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/query"
@@ -35,6 +37,13 @@ type startReport struct {
 	Message, Error string
 	Invitation     string   // the lines of Message with the join codes
 	Warnings       []string // what the node has logged before its message
+
+	WrongFlag flagname.Wrong // the flag whose value Error is about; "" if there is none
+}
+
+func newFailureReport(env *cmdutil.Env, err error) startReport {
+	flag, _ := errors.AsType[flagname.Wrong](err)
+	return startReport{Error: env.WithSameNode(env.WithSourceOfFlag(err)), WrongFlag: flag}
 }
 
 // send writes the message at once, so that no log line interrupts it. In the background, `cairn node start` reads it.
