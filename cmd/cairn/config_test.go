@@ -117,7 +117,6 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 	}
 }
 
-// The environment may name the config file. A file that is named must exist.
 func TestConfigFileNeverChangesText(t *testing.T) {
 	for _, c := range []struct{ command, flag string }{
 		{"node", "record"}, {"node", "rpc-password"}, {"node", "name"}, {"send", "memo"}, {"wallet request", "message"},
@@ -178,6 +177,7 @@ func TestWrongValueNamesItsSource(t *testing.T) {
 	}
 }
 
+// The environment may name the config file. A file that is named must exist.
 func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, datadir.Config), "nodes = \"7\"\n")

@@ -45,7 +45,7 @@ func walletHistoryCommand() *cobra.Command {
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
-			"twice. It is ruled out once its rival is 6 deep on all nodes, or final.\n\n" +
+			"twice. It is ruled out once its rival is 6 deep on all nodes that count, or final.\n\n" +
 			query.PayAgainHelp + "\n\n" +
 			query.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
