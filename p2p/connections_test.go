@@ -216,6 +216,27 @@ func TestOutboundPeersAreInDistinctIPRanges(t *testing.T) {
 	}
 }
 
+func TestDialThatLeavesNoConnectionIsNotRepeatedAtOnce(t *testing.T) {
+	d := idleDialer()
+	d.pace = Pace{}.orDefaults()
+	d.dial = func(one target) (peer.ID, error) { return one.id, nil }
+	d.addrBook.addReached(at("/ip4/203.0.113.%d/tcp/1", 1))
+	named, err := parseTarget(at("/ip4/192.0.2.%d/tcp/1", 2))
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.addPersistent(named)
+	inBubble(t, func(t *testing.T) {
+		first := d.takeDueTargets()
+		for _, one := range first {
+			d.dialTarget(one)
+		}
+		if again := d.takeDueTargets(); len(first) != 2 || len(again) != 0 {
+			t.Errorf("%d addresses are dialled, and %d again at once", len(first), len(again))
+		}
+	})
+}
+
 // With one link per student, a class often falls apart when the teacher's node stops.
 func TestRangeOfPersistentPeerGetsSeveralOutboundPeers(t *testing.T) {
 	teacher := &target{addr: ma.StringCast("/ip4/100.64.0.1/tcp/1"), due: time.Now().Add(time.Hour)}

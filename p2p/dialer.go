@@ -327,8 +327,11 @@ func (d *dialer) untilNextDial() time.Duration {
 func (d *dialer) dialTarget(t target) {
 	began := time.Now()
 	id, err := d.dial(t)
+	// While a dial to another address of the peer hangs, libp2p answers at once with its last connection, even if that
+	// has closed. Without a backoff, we would dial in a busy loop.
+	isUp := err == nil && d.connected.isConnected(id)
 	if t.bookEntry != "" {
-		d.addrBook.recordDialResult(t.bookEntry, err == nil)
+		d.addrBook.recordDialResult(t.bookEntry, isUp)
 		d.wakeUp()
 		return
 	}
@@ -347,10 +350,11 @@ func (d *dialer) dialTarget(t target) {
 			now.fullAt = time.Time{}
 		}
 		now.id = id
-		if err != nil {
-			now.due = time.Now().Add(d.nextBackoff(now))
-		} else {
+		if err == nil {
 			now.claimedBy = id
+		}
+		if isDue := !now.due.After(time.Now()); err != nil || (!isUp && isDue) {
+			now.due = time.Now().Add(d.nextBackoff(now))
 		}
 	}
 	wanted := err == nil && d.updateGater(id)
