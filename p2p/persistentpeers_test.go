@@ -38,6 +38,7 @@ func TestPersistentPeersAreListedWhileDown(t *testing.T) {
 		t.Errorf("b has persistent peers: %v", list)
 	}
 
+	expect(t, b.joined, a.ID()) // b says goodbye only to the peers that have joined it
 	b.Close()
 	eventually(t, "a has lost b", func() bool {
 		return !slices.ContainsFunc(a.PersistentPeers(), func(w PersistentPeer) bool { return w.Connected })
