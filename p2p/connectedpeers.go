@@ -22,6 +22,8 @@ type connectedPeers struct {
 	topics int           // number of gossip topics; set before gossip starts
 	wakeUp chan struct{} // receives an element when a notification is queued
 
+	agentOf func(peer.ID) string // returns a peer's user agent; called under mu
+
 	mu    sync.Mutex
 	peers map[peer.ID]*connectedPeer // connected peers; guarded by mu
 	queue []notification             // queued notifications, oldest first; guarded by mu
@@ -54,7 +56,11 @@ type connectedPeer struct {
 type notification struct {
 	peer peer.ID
 	kind notificationKind
-	ip   netip.Addr // only for hasJoined, whose connection may have ended when it is delivered
+
+	// The log needs these of a peer that has joined or left. They may be unknown by the time of the delivery, which a
+	// long reorganisation can delay: libp2p forgets a peer a minute after its last connection.
+	agent string
+	ip    netip.Addr // only for hasJoined
 }
 
 // notificationKind says how the state of a peer has changed.
@@ -71,7 +77,7 @@ const (
 
 func newConnectedPeers(settle time.Duration) *connectedPeers {
 	return &connectedPeers{
-		settle: settle, topics: topicCount, wakeUp: make(chan struct{}, 1),
+		settle: settle, topics: topicCount, wakeUp: make(chan struct{}, 1), agentOf: func(peer.ID) string { return "" },
 		peers: map[peer.ID]*connectedPeer{}, evicted: map[peer.ID]time.Time{},
 	}
 }
@@ -149,9 +155,9 @@ func (cp *connectedPeers) removeConn(c network.Conn) (last, settled bool, useles
 	delete(cp.peers, p)
 	switch {
 	case m.joined && !m.dismissed:
-		cp.queueNotification(notification{peer: p, kind: hasVanished})
+		cp.queueNotification(notification{peer: p, kind: hasVanished, agent: cp.agentOf(p)})
 	case m.joined:
-		cp.queueNotification(notification{peer: p, kind: hasLeft})
+		cp.queueNotification(notification{peer: p, kind: hasLeft, agent: cp.agentOf(p)})
 	}
 	if m.identified && !m.speaks {
 		useless = m.uselessReason()
@@ -236,7 +242,7 @@ func (cp *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 func (cp *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
-		cp.queueNotification(notification{peer: p, kind: hasJoined, ip: remoteIP(m.conns[0])})
+		cp.queueNotification(notification{peer: p, kind: hasJoined, agent: cp.agentOf(p), ip: remoteIP(m.conns[0])})
 		time.AfterFunc(cp.settle, func() { cp.endMeshWait(p, m) })
 	}
 	if m.joined && !m.settled && (m.waited || len(m.meshes) >= cp.topics) {

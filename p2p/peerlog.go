@@ -131,7 +131,7 @@ func (l *peerLog) writeOmitted() {
 // logPeerChange logs that a peer has joined or left.
 func (n *Network) logPeerChange(message string, what notification) {
 	p := what.peer
-	who := []any{"peer", p, "agent", n.peerUserAgent(p)}
+	who := []any{"peer", p, "agent", what.agent}
 	n.peerLog.add(time.Now(), p, peerChange{message: message, who: who, address: n.ipAttrs(p, what.ip)})
 }
 

@@ -113,6 +113,46 @@ func TestPeerLogAccountsForEveryChangeWithinItsLimits(t *testing.T) {
 	}
 }
 
+func TestLogNamesPeerThatLibp2pHasForgottenBeforeItsLine(t *testing.T) {
+	cfg := dev()
+	log := captureLog(&cfg)
+	hub := startPeer(t, cfg)
+	cp := newConnectedPeers(time.Hour)
+	cp.agentOf = hub.connected.agentOf
+	cfg = dev()
+	cfg.Agent = "cairn/test(ann)"
+	ann := startPeer(t, cfg)
+	link(t, hub, ann)
+	c := hub.host.Network().ConnsToPeer(ann.host.ID())[0]
+	cp.recordOpenedConn(c, true)
+	cp.recordIdentifyResult(c, true)
+	cp.removeConn(c)
+
+	hub.host.Peerstore().RemovePeer(ann.host.ID())
+	for what, ok := cp.popNotification(); ok; what, ok = cp.popNotification() {
+		hub.logPeerChange("late", what)
+	}
+	if log.count(fmt.Sprintf("late peer=%s agent=cairn/test(ann)", Name(ann.ID()))) != 2 {
+		t.Errorf("the log lacks the name:\n%s", log)
+	}
+}
+
+func TestLogWarnsOfBanWithPeersName(t *testing.T) {
+	cfg := dev()
+	log := captureLog(&cfg)
+	hub := startPeer(t, cfg)
+	cfg = dev()
+	cfg.Agent = "cairn/test(eve)"
+	eve := startPeer(t, cfg)
+	link(t, eve, hub)
+	for range maxFaults {
+		hub.Blame(eve.ID(), errFault)
+	}
+	if log.count(fmt.Sprintf(`WARN msg="banning a peer" peer=%s agent=cairn/test(eve) why=`, Name(eve.ID()))) != 1 {
+		t.Errorf("the log lacks the warning:\n%s", log)
+	}
+}
+
 func TestLogHasAddressOfStrangerUnlessHidden(t *testing.T) {
 	for _, hide := range []bool{false, true} {
 		cfg := dev()
