@@ -64,7 +64,7 @@ func (db *chainDB) recoverUnflushed() error {
 		f.within = defaultFlushLimits
 	}
 	if f.all > 0 {
-		db.logf(slog.LevelInfo, "the last run ended before the indexes of %d blocks were written: deriving them again", f.all)
+		db.logf(slog.LevelInfo, "deriving the unwritten indexes of %d blocks", f.all)
 	}
 	if err = f.replay(first); err == nil {
 		err = f.endInterruptedFlush()

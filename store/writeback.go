@@ -119,7 +119,7 @@ func (db *chainDB) refreshSnapshot() error {
 // waitForCacheRoom waits until the write-back cache is within its limits.
 func (db *chainDB) waitForCacheRoom() error {
 	if db.countUnflushedBlocks() > logFrom && len(db.layers) > 1 && db.limits.isHalfFull(db.layers[1]) {
-		db.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", db.layers[0].blockCount())
+		db.logf(slog.LevelInfo, "waiting for the indexes of %d earlier blocks", db.layers[0].blockCount())
 	}
 	for len(db.layers) > 1 && db.limits.isHalfFull(db.layers[1]) && db.failure == nil {
 		if err := db.flushOldestOrWait(); err != nil {

@@ -60,6 +60,8 @@ func abbreviate(a slog.Attr) slog.Attr {
 		if cause := p2p.LikelyCause(err); cause != "" { // the rest repeats the address, and lists libp2p's attempts
 			return slog.String("cause", cause)
 		}
+	case "worker":
+		return slog.String(a.Key, shortLogin(text))
 	case "from":
 		return slog.String(a.Key, shortPeer(text))
 	case "peer", "rpc": // an id, or the addresses of this node
@@ -74,6 +76,18 @@ func shortPeer(text string) string {
 		return text
 	}
 	return nodename.ShortID(text)
+}
+
+// shortLogin abbreviates the address with which a Stratum login usually begins. It keeps the machine's name, which may
+// follow a dot.
+func shortLogin(login string) string {
+	const kept = 6 // the length of an address's checksum
+	owner, _, _ := strings.Cut(login, ".")
+	letters := []rune(owner)
+	if len(letters) <= nodename.MaxShown {
+		return login
+	}
+	return "…" + string(letters[len(letters)-kept:]) + login[len(owner):]
 }
 
 // formatAttr spells out the level, and keeps unprintable text whole. tint would drop its escape codes, and everything

@@ -16,6 +16,7 @@ import (
 const (
 	somePeer  = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
 	someAgent = "cairn/0.29.0(home)"
+	someLogin = "dcrn1qrj8cgadshvmh7a98rhp2j9q04yn374mj72fka8zndcfh4qd057xsaza2y6"
 )
 
 func TestTextHandlerWritesOneReadableLine(t *testing.T) {
@@ -31,6 +32,9 @@ func TestTextHandlerWritesOneReadableLine(t *testing.T) {
 		{slog.LevelInfo, "connected", []any{"peer", somePeer, "agent", someAgent}, "connected peer=…eQAJU5SA name=home"},
 		{slog.LevelInfo, "connected", []any{"agent", "other/1"}, "connected agent=other/1"},
 		{slog.LevelInfo, "started", []any{"peer", "192.0.2.1:1", "rpc", "127.0.0.1:2"}, "started peer=192.0.2.1:1 rpc=2"},
+		{slog.LevelInfo, "found", []any{"worker", someLogin}, "found worker=…aza2y6"},
+		{slog.LevelInfo, "found", []any{"worker", someLogin + ".rig1"}, "found worker=…aza2y6.rig1"},
+		{slog.LevelInfo, "found", []any{"worker", "ann.rig1"}, "found worker=ann.rig1"},
 		{slog.LevelWarn, "refused", []any{"id", id, "peer", somePeer}, "WARN refused id=" + id.String() + " peer=" + somePeer},
 		{slog.LevelError, "failed", []any{"err", errors.New("bad \xff byte")}, `ERROR failed err="bad \xff byte"`},
 		{slog.LevelDebug, "one\ncairn: two", nil, `DEBUG one\ncairn: two`},

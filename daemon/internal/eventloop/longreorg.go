@@ -54,7 +54,7 @@ var _ node.Isolator = (*loopStore)(nil)
 
 // BeginReorg implements node.Isolator. It saves the mempool, which the reorganisation is about to take apart.
 func (s *loopStore) BeginReorg(p node.PendingReorg) error {
-	s.loop.cfg.Log.Info("a long reorganisation begins: until it ends, queries see the old chain, and new payments and blocks wait")
+	s.loop.cfg.Log.Info("a long reorganisation begins: new payments and blocks wait")
 	s.loop.checkpoint(Turn{s.loop.view()})
 	if err := s.write(func() error { return store.WritePendingReorg(s.loop.disk, &p) }); err != nil {
 		return err

@@ -25,7 +25,7 @@ func (l *Loop) Open(m Machines) (err error) {
 		return err
 	}
 	if m.Node.Interrupted != nil {
-		l.cfg.Log.Info("the last run ended during a long reorganisation: returning to the old chain, to start it again")
+		l.cfg.Log.Info("undoing an unfinished long reorganisation, to repeat it")
 	}
 	m.Node.Store = &loopStore{chainReader: l.disk, loop: l}
 	if l.node, err = node.New(l.clock.WallTime(), m.Node); err != nil {
