@@ -19,13 +19,14 @@ import (
 	"cairn/daemon"
 	"cairn/node"
 	"cairn/rpc"
+	"cairn/store"
 )
 
 var nightSeeds = flag.Int("night-seeds", 2, "the number of random nights of TestAccountAndLogAgreeWithBlocks")
 
-// Three miners make blocks in every way, fork and rejoin, while other nodes come and go. After each event, their
-// accounts must agree with a count from the stored blocks, and in the end their logs. A seed repeats the events, but
-// not the miners' luck.
+// Three miners make blocks in every way, fork, rejoin and are killed, while other nodes come and go. After each event,
+// their accounts must agree with a count from the stored blocks, and at the end of each run their logs. A seed repeats
+// the events, but not the miners' luck.
 func TestAccountAndLogAgreeWithBlocks(t *testing.T) {
 	seeds := *nightSeeds
 	if testing.Short() {
@@ -37,7 +38,7 @@ func TestAccountAndLogAgreeWithBlocks(t *testing.T) {
 				n := newNight(t, uint64(seed))
 				events := []func(*nightMiner){
 					n.generateBurst, n.submitShares, n.mineTogether, n.submitSideBranch, n.submitChildFirst,
-					n.toggleNetwork, n.ruleOutOrRestore, n.ruleOutOrRestore, n.payFee, n.visit,
+					n.toggleNetwork, n.ruleOutOrRestore, n.ruleOutOrRestore, n.payFee, n.visit, n.killAndRestart,
 				}
 				for range 40 {
 					events[n.r.IntN(len(events))](n.miners[n.r.IntN(len(n.miners))])
@@ -69,6 +70,7 @@ type nightMiner struct {
 	*testNode
 	disk                    *listingStore
 	builtIn, stratum, other chain.Address
+	earlier                 map[chain.Hash]*chain.Block // the blocks that were stored before this run
 	peerCount               *peerCounter
 	isOffline               bool
 	ruledOut                *chain.Hash
@@ -103,18 +105,26 @@ func newNight(t *testing.T, seed uint64) *night {
 	n.r = rand.New(rand.NewPCG(seed, 0))
 	for i := range 3 {
 		m := &nightMiner{builtIn: chaintest.Address(3 * i), stratum: chaintest.Address(3*i + 1), other: chaintest.Address(3*i + 2)}
-		m.testNode = n.join(func(cfg daemon.Config) daemon.Config {
-			m.disk = &listingStore{Store: cfg.Store, blocks: map[chain.Hash]*chain.Block{}}
-			cfg.Store, cfg.Pay = m.disk, &m.builtIn
-			m.peerCount = countPeers(&cfg)
-			cfg.HashRate = 12 // six blocks a second
-			return cfg
-		})
-		m.SetStratum(otherMiners{})
+		m.disk = &listingStore{Store: store.NewMemory(n.p), blocks: map[chain.Hash]*chain.Block{}}
+		n.start(m)
 		n.miners = append(n.miners, m)
 	}
 	n.meet()
 	return n
+}
+
+// start begins a run of a miner, which keeps the key of its last one.
+func (n *night) start(m *nightMiner) {
+	m.testNode = n.join(func(cfg daemon.Config) daemon.Config {
+		if m.testNode != nil {
+			cfg.Network.Key = m.cfg.Network.Key
+		}
+		cfg.Store, cfg.Pay = m.disk, &m.builtIn
+		m.peerCount = countPeers(&cfg)
+		cfg.HashRate = 12 // six blocks a second
+		return cfg
+	})
+	m.SetStratum(otherMiners{})
 }
 
 func (n *night) must(err error) {
@@ -170,6 +180,21 @@ func (n *night) toggleNetwork(m *nightMiner) {
 	m.online(!m.isOffline)
 }
 
+// killAndRestart ends a miner's run without a goodbye, and begins another with the same store and key. Unlike a real
+// kill, it lets the node write its last summaries.
+func (n *night) killAndRestart(m *nightMiner) {
+	if !slices.ContainsFunc(n.miners, func(other *nightMiner) bool { return other != m && !other.isOffline }) {
+		return
+	}
+	m.checkLog()
+	m.checkPeersInLog()
+	n.nodes = slices.DeleteFunc(n.nodes, func(tn *testNode) bool { return tn == m.testNode })
+	m.earlier = m.disk.list()
+	m.isOffline = false
+	n.start(m)
+	n.within(time.Minute, "the miner has a peer again", func() bool { return len(m.peers()) > 0 })
+}
+
 func (n *night) ruleOutOrRestore(m *nightMiner) {
 	if m.ruledOut != nil {
 		m.reconsider(*m.ruledOut)
@@ -212,7 +237,7 @@ func (m *nightMiner) hasMade(b *chain.Block) bool {
 	return slices.Contains([]chain.Address{m.builtIn, m.stratum, m.other}, payeeOf(b))
 }
 
-// blockCount is a count from a node's stored blocks.
+// blockCount is a count from the blocks that a node has stored in its present run.
 type blockCount struct {
 	own          rpc.OwnBlocks
 	found, stale map[chain.Address]uint64 // own blocks by their payee; found includes stale
@@ -227,6 +252,9 @@ func (m *nightMiner) countBlocks() blockCount {
 		best[id] = true
 	}
 	for id, b := range blocks {
+		if m.earlier[id] != nil {
+			continue
+		}
 		if !m.hasMade(b) {
 			c.received++
 			continue
@@ -280,7 +308,7 @@ func (m *nightMiner) checkLog() {
 		isOwn := line[1] == "found a block" || line[1] == "found a stale block"
 		if isOwn || line[1] == "new block" || line[1] == "block on a side branch" {
 			id, err := chain.ParseHash(logID.FindStringSubmatch(line[0])[1])
-			if b := blocks[id]; err != nil || b == nil || m.hasMade(b) != isOwn {
+			if b := blocks[id]; err != nil || b == nil || m.earlier[id] != nil || m.hasMade(b) != isOwn {
 				m.t.Errorf("this line is wrong, or repeats a block: %s", line[0])
 			}
 			delete(blocks, id)
