@@ -43,7 +43,7 @@ func TestPersistentPeersAreListedWhileDown(t *testing.T) {
 	eventually(t, "a has lost b", func() bool {
 		return !slices.ContainsFunc(a.PersistentPeers(), func(w PersistentPeer) bool { return w.Connected })
 	})
-	eventually(t, "both events are logged", func() bool { // b says goodbye only if its own handshake has ended
+	eventually(t, "both events are logged", func() bool { // on a busy machine, the goodbye may time out
 		return log.count("connected to a peer") == 1 && log.count("a peer has left")+log.count("lost a peer") == 1
 	})
 	if err := a.RemovePersistent(nobody); err != nil {
