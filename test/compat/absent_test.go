@@ -118,8 +118,12 @@ func createVoteMarks(t *testing.T, program, root string) {
 
 func checkAbsent(t *testing.T, r release, program string) {
 	root := r.extract(t, absentArchive)
+	heavier := `"work"`
+	if r.version == firstWithAbsent { // it stored its conclusion, instead of the work of the goodbye's chain
+		heavier = `"unfetched"`
+	}
 	for file, field := range map[string]string{
-		"full/census.json": `"unfetched"`, "guard/bans.json": `"last_ips"`, "killed/ann/votes/in-use.json": `"folder_id"`,
+		"full/census.json": heavier, "guard/bans.json": `"last_ips"`, "killed/ann/votes/in-use.json": `"folder_id"`,
 	} {
 		if !strings.Contains(testfile.Text(t, root, file), field) {
 			t.Fatalf("the recorded %q lacks %s", file, field)
