@@ -85,7 +85,7 @@ func TestLabDownStopsScenario(t *testing.T) {
 	testfile.Write(t, plan, "nodes 1\nuntil 1h\nexpect all agree\n")
 	played := u.background("lab", "run", plan, "--dir", dir)
 	u.until("the lab is up", func() bool { return u.try("lab", "status", "--dir", dir).Code == 0 })
-	const judgedNode = ` of one node"` // in the detail of a rule
+	const judgedNode = `"one node recorded ` // in the detail of a rule
 	judge := func() string { return u.try("lab", "judge", dir, "--json").Out }
 	u.until("the node has begun its history", func() bool { return strings.Contains(judge(), judgedNode) })
 	down := ask[struct{ Dir, Next string }](u, "lab", "down", "--dir", dir)

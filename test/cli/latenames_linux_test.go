@@ -35,6 +35,7 @@ func TestMineToFollowsNameToNewWallet(t *testing.T) {
 	if out := y.enter("cairn node rm ben --yes"); strings.Contains(out, "rewards until") {
 		t.Errorf("the deleted node is said to get rewards:\n%s", out)
 	}
+	y.until("cat has noticed the deletion", func() bool { return rewardAddress() != "" })
 	expectRewardsFor("cat")
 }
 
