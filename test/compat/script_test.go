@@ -144,6 +144,12 @@ func (s script) comparable(v any) any {
 	if !s.creates {
 		return v
 	}
+	v = rewrite("", v, func(field string, v any) any {
+		if field == "blocktime" { // a new block has the time of its run, once the clock has caught up with the chain
+			return map[string]any{anyValue: typeOf(v)}
+		}
+		return v
+	})
 	return replaceInStrings(v, func(text string) string { return newValue.ReplaceAllString(text, "NEW") })
 }
 
