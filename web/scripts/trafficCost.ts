@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { usualDepth } from '../src/model/verdict'
 import { assertNoErrors, laptop, launch, open, screenshot, type TestPage } from '../test/helpers/browser'
 import { parseDepths } from '../test/helpers/homePage'
 
+const topDepth = 6 // to which the chart of a lab follows a payment
 const nodes = 3
 const sampleInterval = 200 // in ms
 const margin = 3000 // in ms; a measurement must end before its rate does, because the nodes stop after the last one
@@ -29,8 +29,8 @@ async function countClimbs(page: TestPage, until: number): Promise<number> {
   const [begun, climbed] = [new Set<string>(), new Set<string>()]
   for (; Date.now() < until; await setTimeout(sampleInterval)) {
     const shown = await readChart(page)
-    if (shown && shown.depth <= usualDepth / 2) begun.add(shown.id)
-    if (shown && shown.depth >= usualDepth && begun.has(shown.id)) climbed.add(shown.id)
+    if (shown && shown.depth <= topDepth / 2) begun.add(shown.id)
+    if (shown && shown.depth >= topDepth && begun.has(shown.id)) climbed.add(shown.id)
   }
   return climbed.size
 }
@@ -48,7 +48,7 @@ async function measure(link: string, rate: string, until: number): Promise<void>
   const { metrics } = await cdp.send('Performance.getMetrics')
   const cores = metrics.find((m) => m.name === 'TaskDuration')!.value / seconds
   console.log(
-    `page at ${rate} payments per second: ${climbs} climbed to depth ${usualDepth} on all nodes, ` +
+    `page at ${rate} payments per second: ${climbs} climbed to depth ${topDepth} on all nodes, ` +
       `${(bytes / seconds / 1000).toFixed(1)} kB/s, ${cores.toFixed(2)} cores`,
   )
   await screenshot(page, `traffic-${rate}`)
