@@ -281,7 +281,7 @@ func (s *IDSearch) noteFound(ctx context.Context, node *rpc.Client) {
 	}
 }
 
-// kindOf returns the noun for what has an id.
+// kindOf returns "block" or "payment" for an id, or "id" if the node does not answer.
 func kindOf(ctx context.Context, node *rpc.Client, id chain.Hash) string {
 	switch err := node.Call(ctx, "getblockheader", nil, id); {
 	case err == nil:

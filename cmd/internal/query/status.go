@@ -116,7 +116,7 @@ func syncWords(s *rpc.Status) string {
 // yet. Smaller numbers are normal, because indexes are written some time after the block.
 const sayDueFrom = 100
 
-// AddMiningRows adds rows about each source of the node's blocks to a table, and then what has become of these blocks.
+// AddMiningRows adds rows to a table about each source of the node's blocks, and about their rewards and share.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
 	if (m.IsPaused() && m.Pause.Cause != "") || m.Pause.Is(stall.PausePayeeGone) {

@@ -43,7 +43,7 @@ const (
 	sources
 )
 
-// Origin says who has made an own block.
+// Origin identifies the source and the worker of an own block.
 type Origin struct {
 	Source Source
 	Worker string // the login name, if Source is Stratum
