@@ -232,6 +232,22 @@ func TestSecondNodeInClassIsNotPausedAfterItsStart(t *testing.T) {
 	}
 }
 
+// After a race for a block, a student's chain may beat the teacher's until the next block reaches her. Here, she has
+// excluded the student's branch, so that this state lasts.
+func TestRestartOfConnectedNodeIsNotRefusedDuringAFork(t *testing.T) {
+	teacher, sam := inClass(t)
+	sam.do("node start ben") // it reaches the class only through the first node
+	sam.do("rpc waitforblockheight 5 --node ben")
+	teacher.do("rpc invalidateblock " + teacher.do("rpc getblockhash 4"))
+	teacher.do("mine generate 1")
+
+	sam.do("node restart ben")
+	sam.do("node restart")
+	sam.do("node stop")
+	sam.refuses("node restart", "undoes its block 4")
+	sam.refuses("node restart ben", "undoes its block 4")
+}
+
 func TestSecondNodeConnectsToTheFirstWheneverThatStarts(t *testing.T) {
 	teacher, sam := inClass(t)
 	expectBenFollows := func(after string) {

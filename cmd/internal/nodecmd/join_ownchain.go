@@ -77,6 +77,34 @@ func fetchHolders(ctx context.Context, client *rpc.Client, height uint64) []rpc.
 	return slices.DeleteFunc(info.Peers, func(o rpc.Opinion) bool { return o.Depth == nil || *o.Depth < 1 })
 }
 
+// exchangesBlocksWith reports whether a node is connected to the peer with an id, directly or through another of the
+// user's nodes.
+func exchangesBlocksWith(env *cmdutil.Env, n localnode.Node, id string) bool {
+	peers := fetchPeerIDs(env, n)
+	return peers[id] || slices.ContainsFunc(env.Target().Nodes(), func(relay localnode.Node) bool {
+		return peers[relay.Last.PeerID] && fetchPeerIDs(env, relay)[id]
+	})
+}
+
+// fetchPeerIDs returns the set of a node's connected peers. It is empty if the node is stopped or does not answer.
+func fetchPeerIDs(env *cmdutil.Env, n localnode.Node) map[string]bool {
+	client, _, err := target.DialNode(n)
+	if err != nil || !n.IsRunning() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	peers, err := cmdutil.Call[[]rpc.Peer](ctx, client, "getpeerinfo")
+	if err != nil {
+		return nil
+	}
+	ids := map[string]bool{}
+	for _, p := range peers {
+		ids[p.ID] = true
+	}
+	return ids
+}
+
 // namesExcept returns the sorted names of the peers, without the one that has an id.
 func namesExcept(peers []rpc.Opinion, id string) (names []string) {
 	known := cmdutil.NamesOf(&rpc.Agreement{Peers: peers})
