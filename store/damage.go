@@ -78,10 +78,18 @@ func damage(dir, what string, err error) error {
 // parseMark parses the mark file. If a newer version wrote it, only the format number must be valid, because the
 // other fields may have changed.
 func parseMark(dir string, raw []byte) (m marker, err error) {
+	var head struct {
+		Format int `json:"format"`
+	}
+	if json.Unmarshal(raw, &head) == nil && head.Format > format {
+		_ = json.Unmarshal(raw, &m) // keeps the fields that this version can still read
+		m.Format = head.Format
+		return m, nil
+	}
 	if err = json.Unmarshal(raw, &m); err != nil {
 		return m, damage(dir, markFile+" cannot be read", err)
 	}
-	if m.Format < 1 || m.Format <= format && m.Genesis == (chain.Hash{}) {
+	if m.Format < 1 || m.Genesis == (chain.Hash{}) {
 		return m, damage(dir, markFile+" does not tell whose the chain is", nil)
 	}
 	return m, nil

@@ -264,10 +264,12 @@ func TestOpenDoesNotRecreateLostGenesis(t *testing.T) {
 
 func TestNewerFormatIsReportedDespiteUnknownMarkerContent(t *testing.T) {
 	dir := t.TempDir()
-	writeFile(t, fmt.Appendf(nil, `{"format":%d}`, format+1), dir, markFile)
-	_, err := Open(Config{Dir: dir, Params: chaintest.Easy()})
-	if !errors.As(err, new(*FormatError)) {
-		t.Errorf("got %v, want a *FormatError", err)
+	for _, fields := range []string{``, `,"genesis":""`, `,"network":{"name":"main"}`} {
+		writeFile(t, fmt.Appendf(nil, `{"format":%d%s}`, format+1, fields), dir, markFile)
+		_, err := Open(Config{Dir: dir, Params: chaintest.Easy()})
+		if !errors.As(err, new(*FormatError)) {
+			t.Errorf("with the fields %q: got %v, want a *FormatError", fields, err)
+		}
 	}
 }
 
