@@ -98,9 +98,10 @@ func skipOrStop(err error) (bad, stop error) {
 // tableEntries passes each entry of a table to the function visit. It skips blocks whose checksum is wrong, and
 // describes them in the error bad.
 func tableEntries(folder, name string, visit func(Entry) error) (bad, err error) {
+	var damage []error
 	defer func() {
 		if r := recover(); r != nil { // the code below panics if an offset in the index or in a block is out of range
-			bad = errors.Join(bad, fmt.Errorf("%v", r))
+			bad = errors.Join(append(damage, fmt.Errorf("%v", r))...)
 		}
 	}()
 	f, size, err := openWithSize(filepath.Join(folder, name))
@@ -113,16 +114,16 @@ func tableEntries(folder, name string, visit func(Entry) error) (bad, err error)
 		return fmt.Errorf("its index: %w", err), nil
 	}
 	for i := range index.OffsetsLength() {
-		raw, offset, err := readBlock(f, index, i, nil)
+		raw, offset, err := readBlock(io.NewSectionReader(f, 0, size), index, i, nil)
 		if err != nil {
-			bad = errors.Join(bad, fmt.Errorf("block %d: %w", i, err))
+			damage = append(damage, fmt.Errorf("block %d: %w", i, err))
 			continue
 		}
 		if err := blockEntries(raw, Place{File: name, Offset: offset}, visit); err != nil {
-			return bad, err
+			return nil, err
 		}
 	}
-	return bad, nil
+	return errors.Join(damage...), nil
 }
 
 // blockEntries passes each entry in one block of a table to the function visit. The format of a block and of an entry
@@ -181,6 +182,7 @@ func logEntries(folder, name string, kinds []byte, visit func(Entry) error) (bad
 		return skipOrStop(err)
 	}
 	defer f.Close()
+	var damage []error
 	for at := int64(LogHeader); at < size; {
 		r, next, wrong := logEntry(f, at, size)
 		if wrong == nil {
@@ -189,17 +191,17 @@ func logEntries(folder, name string, kinds []byte, visit func(Entry) error) (bad
 				err = visit(r)
 			}
 			if err != nil {
-				return bad, err
+				return nil, err
 			}
 			at = next
 			continue
 		}
 		begin := at
 		if at = resync(f, at+1, size, kinds); at < size {
-			bad = errors.Join(bad, fmt.Errorf("at byte %d: %w", begin, wrong))
+			damage = append(damage, fmt.Errorf("at byte %d: %w", begin, wrong))
 		}
 	}
-	return bad, nil
+	return errors.Join(damage...), nil
 }
 
 // maxKey is the maximum length of a key in bytes, including the version that Badger appends to it.
@@ -266,7 +268,8 @@ func logEntry(f io.ReaderAt, at, size int64) (r Entry, next int64, err error) {
 // there is none.
 func resync(f *os.File, at, size int64, kinds []byte) int64 {
 	const chunk, ahead = 1 << 20, 64
-	window, nothing := make([]byte, chunk+ahead), make([]byte, chunk+ahead)
+	window := make([]byte, min(chunk+ahead, size-at))
+	nothing := make([]byte, len(window))
 	for at = nextData(f, at, size); at < size; at = nextData(f, at+chunk, size) {
 		n, err := f.ReadAt(window[:min(int64(len(window)), size-at)], at)
 		if err != nil && n == 0 {

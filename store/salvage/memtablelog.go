@@ -48,7 +48,7 @@ func CheckMemtableLog(name string, versions map[uint64]bool) (end int64, err err
 // transactionEnds returns the number of transactions in a log that end after the given offset.
 func transactionEnds(f *os.File, at, size int64) (n int, err error) {
 	const chunk = 1 << 20
-	window := make([]byte, chunk+len(txnEnd)-1)
+	window := make([]byte, min(int64(chunk+len(txnEnd)-1), size))
 	for at = nextData(f, at, size); at < size; at = nextData(f, at+chunk, size) {
 		k, err := f.ReadAt(window, at)
 		if err != nil && !errors.Is(err, io.EOF) {

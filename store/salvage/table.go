@@ -64,7 +64,7 @@ func CheckTable(name string, blocks int) (newest uint64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("its index: %w", err)
 	}
-	return index.MaxVersion(), checkBlocks(f, index, blocks)
+	return index.MaxVersion(), checkBlocks(io.NewSectionReader(f, 0, size), index, blocks)
 }
 
 func openWithSize(name string) (*os.File, int64, error) {
@@ -99,7 +99,7 @@ func readIndex(t *backwardReader) (*fb.TableIndex, error) {
 	return index, nil
 }
 
-func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) (err error) {
+func checkBlocks(f *io.SectionReader, index *fb.TableIndex, blocks int) (err error) {
 	n := index.OffsetsLength()
 	first := map[int]int{NoBlocks: n, LastBlock: n - 1, AllBlocks: 0}[blocks]
 	var buf []byte
@@ -113,10 +113,13 @@ func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) (err error) {
 
 // readBlock returns block i of a table and its offset, and verifies its checksum. The block ends with the checksum and
 // the checksum's length. It reuses the memory of buf.
-func readBlock(f io.ReaderAt, index *fb.TableIndex, i int, buf []byte) (raw []byte, offset int64, err error) {
+func readBlock(f *io.SectionReader, index *fb.TableIndex, i int, buf []byte) (raw []byte, offset int64, err error) {
 	var at fb.BlockOffset
 	index.Offsets(&at, i)
 	offset, size := int64(at.Offset()), int64(at.Len())
+	if offset+size > f.Size() {
+		return nil, 0, io.ErrUnexpectedEOF
+	}
 	raw = slices.Grow(buf[:0], int(size))[:size]
 	if _, err := f.ReadAt(raw, offset); err != nil {
 		return nil, 0, err
