@@ -30,6 +30,7 @@ const (
 	archiveVersion = 1
 	chunkSize      = 1 << 20 // size in bytes at which a chunk ends; its last block may exceed it
 	maxChunk       = 64 << 20
+	readSize       = 64 << 10 // size in bytes of the read buffer
 )
 
 // ArchiveError is returned if an archive is damaged.
@@ -121,7 +122,7 @@ type Archive struct {
 
 // OpenArchive reads the header of an archive.
 func OpenArchive(r io.Reader) (*Archive, error) {
-	a := &Archive{r: bufio.NewReaderSize(r, 64<<10), whole: sha256.New()}
+	a := &Archive{r: bufio.NewReaderSize(r, readSize), whole: sha256.New()}
 	head := make([]byte, len(archiveMagic)+1+32+8+1)
 	if err := a.readFull(head, 0, "its header"); err != nil {
 		return nil, err
@@ -193,8 +194,8 @@ func (a *Archive) nextChunk() ([]byte, error) {
 		return nil, &ArchiveError{begin, fmt.Sprintf("a chunk of %d bytes, allowed %d", n, maxChunk)}
 	}
 	if n > 0 {
-		raw := append(length, make([]byte, n)...)
-		if err := a.readFull(raw[4:], begin, "a chunk"); err != nil {
+		raw, err := a.appendChunk(length, int(n), begin)
+		if err != nil {
 			return nil, err
 		}
 		return raw[4:], a.verifyChecksum(sha256.Sum256(raw), begin, "a chunk's checksum")
@@ -208,6 +209,22 @@ func (a *Archive) nextChunk() ([]byte, error) {
 	return nil, nil
 }
 
+// appendChunk appends the n bytes of the chunk at the offset begin to b. It grows b in steps, because a damaged length
+// may be much larger than the file.
+func (a *Archive) appendChunk(b []byte, n int, begin int64) ([]byte, error) {
+	for n > 0 {
+		step := min(n, max(len(b), readSize))
+		b = append(b, make([]byte, step)...)
+		if err := a.readFull(b[len(b)-step:], begin, "a chunk"); err != nil {
+			return nil, err
+		}
+		n -= step
+	}
+	return b, nil
+}
+
+var errBlockCutOff = errors.New("a block in a chunk is cut off")
+
 // CutBlocks splits a chunk into its blocks. It derives each block's id from the header, and does not check the
 // blocks.
 func CutBlocks(chunk []byte) ([]Raw, error) {
@@ -215,7 +232,7 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 	for r := chain.NewReader(chunk); r.Left() > 0; {
 		raw := r.Take(int(min(r.Varint(), maxChunk)))
 		if r.Err() != nil || len(raw) < chain.HeaderSize {
-			return nil, errors.New("a block in a chunk is cut off")
+			return nil, errBlockCutOff
 		}
 		list = append(list, Raw{chain.SumHash(raw[:chain.HeaderSize]), raw})
 	}

@@ -2,8 +2,11 @@ package store
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"io"
+	"math/rand/v2"
+	"reflect"
 	"testing"
 
 	"cairn/chain"
@@ -98,6 +101,30 @@ func TestCorruptArchiveIsRejected(t *testing.T) {
 	var bad *ArchiveError
 	if _, _, err := readArchive(bytes.NewReader(append(bytes.Clone(file), 0))); !errors.As(err, &bad) || bad.At != int64(len(file)) {
 		t.Errorf("longer: %v", err)
+	}
+}
+
+func TestArchiveDoesNotAllocateForMissingBytes(t *testing.T) {
+	file := encodeArchive(t, ArchiveHeader{}, nil)
+	binary.BigEndian.PutUint32(file[len(file)-archiveTrailer:], maxChunk)
+	var err error
+	limitAllocation(t, file, 256<<10, func() { _, _, err = readArchive(bytes.NewReader(file)) })
+	if !errors.As(err, new(*ArchiveError)) {
+		t.Errorf("got %v, want an *ArchiveError", err)
+	}
+}
+
+func TestArchiveRoundTripOfSeveralChunks(t *testing.T) {
+	var want []Raw
+	random := rand.NewChaCha8([32]byte{})
+	for _, size := range []int{chunkSize + 1, chunkSize / 2, 2 * chunkSize, chain.HeaderSize} {
+		raw := make([]byte, size)
+		_, _ = random.Read(raw) // it never fails
+		want = append(want, Raw{chain.SumHash(raw[:chain.HeaderSize]), raw})
+	}
+	_, got, err := readArchive(bytes.NewReader(encodeArchive(t, ArchiveHeader{}, want)))
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%d blocks are read as %d others (%v)", len(want), len(got), err)
 	}
 }
 

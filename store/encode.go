@@ -2,6 +2,7 @@ package store
 
 import (
 	"fmt"
+	"math"
 
 	"cairn/chain"
 	"cairn/node"
@@ -32,13 +33,21 @@ func decodeEntry(id chain.Hash, b []byte) (node.Entry, error) {
 		ID:     id,
 		Bits:   e.Header.Bits,
 		Time:   e.Header.Time,
-		Gap:    uint32(r.Varint()),
+		Gap:    readGap(r),
 		Work:   chain.WorkFromBytes(r.Array32()),
 	}
 	if err := r.Close(); err != nil {
 		return node.Entry{}, damaged("entry", id, err)
 	}
 	return e, nil
+}
+
+func readGap(r *chain.Reader) uint32 {
+	gap := r.Varint()
+	if gap > math.MaxUint32 {
+		r.Fail("a gap of %d seconds", gap)
+	}
+	return uint32(gap)
 }
 
 func appendBirth(b []byte, at chain.Birth) []byte {
