@@ -51,7 +51,7 @@ func FuzzDecodeTx(f *testing.F)           { fuzz(f, "tx") }
 func FuzzDecodeCoinbase(f *testing.F)     { fuzz(f, "coinbase") }
 func FuzzDecodeBlock(f *testing.F)        { fuzz(f, "block") }
 func FuzzDecodeAnnouncement(f *testing.F) { fuzz(f, "announcement") }
-func FuzzDecodeBrief(f *testing.F)        { fuzz(f, "brief") }
+func FuzzDecodeCompactBlock(f *testing.F) { fuzz(f, "brief") }
 
 // ReadRawBlock must find the same end of a block as ReadBlock.
 func FuzzReadRawBlock(f *testing.F) {

@@ -25,9 +25,9 @@ func TestMerkleTreeRootIsUpdatedWhenLeafChanges(t *testing.T) {
 	}
 }
 
-// BenchmarkAmbiguousBrief measures the expansion of a full block's compact block with a large
+// BenchmarkAmbiguousCompactBlock measures the expansion of a full block's compact block with a large
 // mempool, where the merkle root has to decide between the maximum number of combinations.
-func BenchmarkAmbiguousBrief(b *testing.B) {
+func BenchmarkAmbiguousCompactBlock(b *testing.B) {
 	var held []Hash
 	for i := range 20_000 {
 		held = append(held, SumHash(binary.LittleEndian.AppendUint64(nil, uint64(i))))

@@ -8,7 +8,7 @@ import (
 // A flusher flushes the write-back cache in a separate goroutine, shortly after the last commit, or immediately if a
 // layer is full.
 type flusher struct {
-	book  *chainDB
+	db    *chainDB
 	moved chan struct{} // receives a signal after each commit; has a buffer of one
 	full  chan struct{} // receives a signal when a layer is full; has a buffer of one
 	stop  func()
@@ -21,7 +21,7 @@ const (
 )
 
 func startFlusher(b *chainDB) *flusher {
-	f := &flusher{book: b, moved: make(chan struct{}, 1), full: make(chan struct{}, 1)}
+	f := &flusher{db: b, moved: make(chan struct{}, 1), full: make(chan struct{}, 1)}
 	f.stop = runInBackground(f.run)
 	return f
 }
@@ -39,7 +39,7 @@ func (f *flusher) run(ctx context.Context) {
 		case <-f.full:
 		case <-pause.C:
 		}
-		if f.book.flushAlongsideCommits() != nil { // if the flush failed, but not because of a full disk, the next commit returns the error
+		if f.db.flushAlongsideCommits() != nil { // if the flush failed, but not because of a full disk, the next commit returns the error
 			pause.Reset(flushRetry)
 		}
 	}

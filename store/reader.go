@@ -6,14 +6,14 @@ import "sync"
 // for concurrent use. Close a Reader soon, because the database cannot delete old versions while it is open.
 type Reader struct {
 	queries
-	book *chainDB
+	db   *chainDB
 	hold *sharedSnapshot // the snapshot that the queries use; nil after Close; guarded by busy
 	busy sync.RWMutex
 }
 
 // Reader returns a Reader for the latest snapshot. The caller must close it.
 func (db *chainDB) Reader() (*Reader, error) {
-	r := &Reader{book: db}
+	r := &Reader{db: db}
 	r.queries = queries{r.withSnapshot}
 	if err := db.whileOpen(func() error {
 		r.hold = db.latest.acquire()
@@ -27,12 +27,12 @@ func (db *chainDB) Reader() (*Reader, error) {
 
 // Clone returns another Reader for the same snapshot. The caller must close it.
 func (r *Reader) Clone() (*Reader, error) {
-	c := &Reader{book: r.book}
+	c := &Reader{db: r.db}
 	c.queries = queries{c.withSnapshot}
 	if err := r.withSnapshot(func(snapshot) error {
 		c.hold = r.hold
-		r.book.latest.share(c.hold)
-		r.book.readers.add(c)
+		r.db.latest.share(c.hold)
+		r.db.readers.add(c)
 		return nil
 	}); err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (s *latestSnapshot) share(h *sharedSnapshot) {
 }
 
 func (r *Reader) withSnapshot(f func(snapshot) error) error {
-	return r.book.whileOpen(func() error {
+	return r.db.whileOpen(func() error {
 		r.busy.RLock()
 		defer r.busy.RUnlock()
 		if r.hold == nil {
@@ -61,9 +61,9 @@ func (r *Reader) withSnapshot(f func(snapshot) error) error {
 // Close waits for calls in progress and releases the snapshot. Later calls return ErrClosed. If the Reader or the
 // store is already closed, Close does nothing.
 func (r *Reader) Close() {
-	_ = r.book.whileOpen(func() error {
+	_ = r.db.whileOpen(func() error {
 		r.releaseSnapshot()
-		r.book.readers.drop(r)
+		r.db.readers.drop(r)
 		return nil
 	})
 }
@@ -72,7 +72,7 @@ func (r *Reader) releaseSnapshot() {
 	r.busy.Lock()
 	defer r.busy.Unlock()
 	if r.hold != nil {
-		r.book.latest.release(r.hold)
+		r.db.latest.release(r.hold)
 		r.hold = nil
 	}
 }
