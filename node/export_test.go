@@ -22,7 +22,6 @@ const (
 	BodyWait       = bodyWait
 
 	MaxAsideBytes = maxOrphanBytes
-	ClaimLife     = claimLife
 )
 
 // Lowered limits, with which a fork of a few dozen blocks is long.

@@ -84,7 +84,6 @@ type branches interface {
 }
 
 const (
-	claimLife  = 60_000 // time in milliseconds after which a claim expires
 	headerWait = 10_000 // timeout in milliseconds of a request for headers
 	bodyWait   = 70_000 // timeout in milliseconds of a request for a body
 	maxBackoff = 60_000 // maximum delay in milliseconds between attempts, after repeated failures of a peer or of a request

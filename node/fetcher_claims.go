@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/node/timeouts"
 )
 
 // acceptClaim records a tip claim that has arrived from a peer, and requests what the node lacks of the claimed branch.
@@ -92,7 +93,7 @@ func (f *fetcher) claims() []Claim {
 
 func (f *fetcher) expireTipClaims(now chain.Time) {
 	for name, p := range f.peers {
-		if p.seen != 0 && now-p.seen > claimLife && !(f.suspended && p.connected) {
+		if p.seen != 0 && now-p.seen > timeouts.ClaimLife && !(f.suspended && p.connected) {
 			p.seen = 0
 		}
 		if p.seen == 0 && !p.connected {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/node/timeouts"
 )
 
 // This file lets a simulator skip the calls of Tick in which the fetcher would do nothing, or nothing new.
@@ -19,7 +20,7 @@ func (f *fetcher) nextDue(now chain.Time) chain.Time {
 	case f.peersDue <= now || f.claimsDue != 0 && f.claimsDue <= now:
 		f.peersDue, f.claimsDue = f.nextPeerDeadlines(now)
 	case f.claimsDue == 0:
-		f.claimsDue = now + claimLife
+		f.claimsDue = now + timeouts.ClaimLife
 	}
 	if f.suspended {
 		return f.peersDue
@@ -33,13 +34,13 @@ func (f *fetcher) nextPeerDeadlines(now chain.Time) (peers, claims chain.Time) {
 	peers, claims = never, never
 	for _, p := range f.peers {
 		if len(p.branchEnds) > 0 {
-			return 0, now + claimLife
+			return 0, now + timeouts.ClaimLife
 		}
 		if p.claimsMoreWork(tip) && f.tree.m[p.tip] == nil {
 			peers = min(peers, p.pausedUntil)
 		}
 		if p.seen != 0 {
-			claims = now + claimLife
+			claims = now + timeouts.ClaimLife
 		}
 		if p.connected && !f.suspended {
 			peers = min(peers, p.nextPoolLook)

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/node"
+	"cairn/node/timeouts"
 	"cairn/test/testenv"
 )
 
@@ -45,7 +46,7 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 		c[1].Height != 2 || c[1].Seen != s.now {
 		t.Errorf("claims %+v", c)
 	}
-	s.wait(node.ClaimLife + 1)
+	s.wait(timeouts.ClaimLife + 1)
 	if c := s.claimers(); len(c) != 0 {
 		t.Errorf("still %v", c)
 	}

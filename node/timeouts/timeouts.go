@@ -69,7 +69,8 @@ const (
 	// ClaimFresh is the time without a claim after which a node is silent. It equals converge.Fresh.
 	ClaimFresh = 3 * Claim
 
-	// ClaimLife is the time without a claim after which any counter is accepted: the author's clock may have been set.
+	// ClaimLife is the time after which a claim expires. Any counter is then accepted, because the author's clock
+	// may have been set.
 	ClaimLife = 6 * Claim
 
 	// Card is the interval at which a node repeats its card, which states its hash rate.
