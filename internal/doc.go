@@ -24,5 +24,6 @@
 //	hostport    reads HOST:PORT in a multiaddress, and recognises loopback
 //	pathtext    stores paths that are not UTF-8 in JSON
 //	phrase      marks the English texts that the page translates
+//	release     compares versions of the program
 //	sheet       reads CSV files as spreadsheet programs, R and pandas save them, and writes such files
 package internal

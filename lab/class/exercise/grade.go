@@ -5,8 +5,9 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
+
+	"cairn/internal/release"
 )
 
 // Outcome is the mark that a link gets.
@@ -29,7 +30,7 @@ const (
 // turns the page's result into its opposite.
 func Grade(s *Solution, version string, ended func() error) (outcome Outcome, why string) {
 	switch {
-	case isNewer(s.Version, version):
+	case release.IsBefore(version, s.Version):
 		return Uncheckable, "the page is from a newer version: mark the link with " + s.originProgramName()
 	case !IsRef(s.Ref):
 		return Unreadable, "the link shows a run, but no exercise"
@@ -88,17 +89,4 @@ func (s *Solution) checksum(solved bool, hash string) string {
 	}
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:])[:hashDigits]
-}
-
-// isNewer reports whether version a belongs to a later release than version b. It ignores the commit in a version such
-// as 0.4.0-1a2b3c4d, and returns false if either text is not a version.
-func isNewer(a, b string) bool {
-	var releases [2][3]int
-	for i, version := range []string{a, b} {
-		if _, err := fmt.Sscanf(strings.TrimPrefix(version, "v"), "%d.%d.%d",
-			&releases[i][0], &releases[i][1], &releases[i][2]); err != nil {
-			return false
-		}
-	}
-	return slices.Compare(releases[0][:], releases[1][:]) > 0
 }
