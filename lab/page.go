@@ -151,10 +151,13 @@ type NetworkNode struct {
 // describeNetwork returns the description of the lab for its page. It includes the changes of the faults after the
 // given time, in Unix milliseconds.
 func (p *page) describeNetwork(since int64) Network {
+	// Read the sentences before the faults, so that the page never gets a sentence without the event that caused it.
+	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
+	told, _, _ := p.lab.summary.updateSentences(nil)
 	n := Network{
 		Start: p.start.UnixMilli(),
 		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
-		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
+		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours, Told: told,
 	}
 	p.lab.mu.Lock()
 	for i, node := range p.lab.Nodes {
@@ -169,8 +172,6 @@ func (p *page) describeNetwork(since int64) Network {
 			n.Scenario.Report = r.path
 		}
 	}
-	// Ignore errors: if a node's history cannot be read, only sentences about its latest records are missing.
-	n.Told, _, _ = p.lab.summary.updateSentences(n.Faults.Down)
 	return n
 }
 
