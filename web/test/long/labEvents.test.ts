@@ -1,10 +1,11 @@
 // Tests that a lab's page applies each action once and whole, and says only what it has caused. Nobody mines unasked.
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import type { RpcTimeline } from '../../src/sources/goTypes'
 import { assertNoErrors, laptop, launchForTests, open, resize, screenshot } from '../helpers/browser'
 import { RealLab } from '../helpers/realLab'
 import { until, type NodeClient } from '../helpers/realNode'
-import { visit } from '../helpers/routes'
+import { compare, visit } from '../helpers/routes'
 import { search } from '../helpers/search'
 
 const lab = new RealLab()
@@ -20,11 +21,12 @@ before(async () => {
 after(() => lab.down())
 
 const button = (name: string) => page.getByRole('button', { name, exact: true })
-const narration = (wanted: RegExp) =>
-  until(async () => {
-    const shown = await page.locator('.narration').innerText()
-    return wanted.test(shown) ? '' : `the heading says "${shown}"`
-  })
+const narration = (wanted: RegExp) => until(() => narrationFault(wanted))
+
+async function narrationFault(wanted: RegExp): Promise<string> {
+  const shown = await page.locator('.narration').innerText()
+  return wanted.test(shown) ? '' : `the heading says "${shown}"`
+}
 
 async function screenshots(name: string): Promise<void> {
   if (!process.env.SHOTS) return
@@ -74,6 +76,7 @@ test('the heading names the purchase of an attack, and a second attack ends the 
 })
 
 test('the log of reorganisations does not say that a payment still waits', async () => {
+  await lab.agree()
   await lab.apply('cut', 'node2')
   await lab.pay(node2, node1)
   await lab.mine(node2, 1)
@@ -114,31 +117,57 @@ test('two quick choices in the menu of a link both hold, and the link shows thei
   await lab.apply('heal', '--wait')
 })
 
-/** Returns a moment at which all nodes agree, and their height. */
+/** Returns the last tip that a node has recorded for itself. The record follows a change after a short delay. */
+async function recordedTip(node: NodeClient): Promise<string | undefined> {
+  const { blocks, first, moves } = await node.rpc<RpcTimeline>('gettimeline')
+  const [, , tip] = moves.findLast(([, index]) => index === 0)!
+  return blocks[tip - first]?.hash
+}
+
+/** Returns a moment at which all nodes agree according to their timelines, and their height. */
 async function agreedMoment(): Promise<{ at: string; height: number }> {
   await lab.agree()
-  const height = await node1.height()
-  return { at: new Date().toISOString(), height }
+  const tip = await node1.tip()
+  for (const node of lab.nodes)
+    await until(async () => ((await recordedTip(node)) === tip ? '' : `${node.name} has not recorded its tip`))
+  return { at: new Date().toISOString(), height: await node1.height() }
 }
+
+/** Waits until a node has compared its clock with those of its peers. It refuses to mine while its clock is ahead. */
+const awaitClock = (node: NodeClient, wanted: 'ahead' | 'right') =>
+  until(async () => {
+    const found = await node.rpc('getblocktemplate').then(
+      () => 'right',
+      (e: Error) => (e.message.includes('clock is ahead') ? 'ahead' : e.message),
+    )
+    return found === wanted ? '' : `the clock of ${node.name}: ${found}`
+  })
 
 async function assertAgreedInNewTab({ at, height }: { at: string; height: number }): Promise<void> {
   const tab = await page.context().newPage()
   await tab.goto(page.url().replace(/#.*|$/, `#/?at=${at}`))
   await tab.getByRole('button', { name: 'back to live' }).waitFor()
-  const labels = await tab.locator('.node[data-at]').evaluateAll((all) => all.map((node) => node.ariaLabel!))
-  assert.deepEqual(
-    labels.map((label) => /block (\d+)/.exec(label)?.[1] ?? label),
-    lab.nodes.map(() => String(height)),
-  )
+  const wanted = lab.nodes.map(() => String(height))
+  // A slow node can miss the first update.
+  await until(async () => {
+    const labels = await tab.locator('.node[data-at]').evaluateAll((all) => all.map((node) => node.ariaLabel!))
+    const shown = labels.map((label) => /block (\d+)/.exec(label)?.[1] ?? label)
+    return compare(`heights at ${at}`, shown, wanted).join()
+  })
   await screenshot(tab, 'past-of-skew')
   await tab.close()
 }
 
-test('a new tab shows the past as it was, although a clock has been set since', async () => {
+test('a new tab shows the past as it was, although a clock has been set since', async (t) => {
+  t.after(async () => {
+    await lab.apply('skew', 'node2', 'by', '0s') // in case of a failure
+    await awaitClock(node2, 'right')
+  })
   const beforeSkew = await agreedMoment()
   await lab.agree()
   await lab.apply('skew', 'node2', 'by', '+40s')
   await page.locator('.net-drawing').getByText('clock 40 s ahead').waitFor()
+  await awaitClock(node2, 'ahead')
   const duringSkew = await agreedMoment()
   await assertAgreedInNewTab(beforeSkew)
 
@@ -154,8 +183,13 @@ test('a new tab shows the past as it was, although a clock has been set since', 
 
 test('a stopped node is called neither eclipsed nor Byzantine', async () => {
   await lab.apply('turn', 'node3', 'eclipsing', 'node1')
-  await lab.mine(node2, 1)
-  await narration(/node1 still hears node2/)
+  await narration(/node3 is eclipsing, but acts like an honest node so far/)
+  // node3 deviates only if a block reaches it directly from node2, and not first through its victim.
+  await until(async () => {
+    const fault = await narrationFault(/node1 still hears node2/)
+    if (fault) await lab.mine(node2, 1)
+    return fault
+  })
   await lab.stop(node1)
   await narration(/it relays no blocks to node1.*node1 does not run\./s)
   await screenshots('stopped-victim')
