@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/regtest"
 	"cairn/test/testenv"
@@ -57,8 +58,8 @@ func TestEveryShownIDWorksInTheNextCommand(t *testing.T) {
 	w.restart()
 	w.enterAll()
 
-	cmdtest.Run(t, "watch", cmdutil.Short(w.early.ID()), "--until", "1").Expect(t, cmdutil.ExitOK)
-	cmdtest.Run(t, "rpc", "reconsiderblock", cmdutil.Short(w.invalid)).Expect(t, cmdutil.ExitOK)
+	cmdtest.Run(t, "watch", valuetext.Short(w.early.ID()), "--until", "1").Expect(t, cmdutil.ExitOK)
+	cmdtest.Run(t, "rpc", "reconsiderblock", valuetext.Short(w.invalid)).Expect(t, cmdutil.ExitOK)
 	cmdtest.Run(t, "tips").ExpectAbsent(t, "invalid")
 
 	w.enterCollidingID()

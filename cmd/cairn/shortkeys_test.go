@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/valuetext"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
 )
@@ -124,7 +125,7 @@ func TestManualSettingsWorkGlobally(t *testing.T) {
 	for _, page := range pages {
 		for _, m := range setting.FindAllStringSubmatch(testfile.Text(t, page), -1) {
 			if key := known[m[1]+m[3]]; key != "" {
-				settings[key+" = "+m[4]+cmdutil.Unless(m[2] == "", `"`+m[2]+`"`)] = true
+				settings[key+" = "+m[4]+valuetext.Unless(m[2] == "", `"`+m[2]+`"`)] = true
 			}
 		}
 	}

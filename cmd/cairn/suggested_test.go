@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -54,7 +55,7 @@ func TestSuggestedCommandsCoverAllCauses(t *testing.T) {
 	files, _ := filepath.Glob("../../converge/stall/*.go")
 	var source string
 	for _, file := range files {
-		source += cmdutil.Unless(strings.HasSuffix(file, "_test.go"), testfile.Text(t, file))
+		source += valuetext.Unless(strings.HasSuffix(file, "_test.go"), testfile.Text(t, file))
 	}
 	found := regexp.MustCompile(`"(cairn [a-z -]+)`).FindAllStringSubmatch(source, -1)
 	if len(found) == 0 {
@@ -122,7 +123,7 @@ func shellWords(t *testing.T, line string) []string {
 // paste runs a command line as a shell reads it, and returns the nodes that it has called, or given a wallet.
 func paste(t *testing.T, line string, nodes []placedNode) (reached []string) {
 	creates := strings.HasPrefix(line, createWallet)
-	words := shellWords(t, line+cmdutil.Unless(!creates, " --no-passphrase"))
+	words := shellWords(t, line+valuetext.Unless(!creates, " --no-passphrase"))
 	for _, n := range nodes {
 		clear(n.Calls)
 		if creates {

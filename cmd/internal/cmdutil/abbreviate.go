@@ -3,8 +3,6 @@ package cmdutil
 import (
 	"io"
 	"regexp"
-
-	"cairn/chain"
 )
 
 // AbbreviateFor applies the rule for ids and addresses in lists and details: a terminal gets their ends, and a pipe
@@ -34,7 +32,3 @@ var (
 	wholeAddress = regexp.MustCompile(addressPattern)
 	namedAddress = regexp.MustCompile(` \(` + addressPattern + `\)`)
 )
-
-// Short returns an id as Abbreviate does, for texts that are the same in a pipe: the full screens, the fields of
-// --bytes, and the blocks of a simulation. The first digits of a block's id are always zeros.
-func Short(h chain.Hash) string { return "…" + h.Short() }

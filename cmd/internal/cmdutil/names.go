@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 )
@@ -25,7 +26,7 @@ func hasName(agent, word string) bool {
 	if word == "" {
 		return false
 	}
-	return word == Sanitize(nodename.Full(agent)) || strings.ReplaceAll(word, "...", "…") == Sanitize(nameOf(agent))
+	return word == valuetext.Sanitize(nodename.Full(agent)) || strings.ReplaceAll(word, "...", "…") == valuetext.Sanitize(nameOf(agent))
 }
 
 // NamesOf returns the names of the queried node and its peers.
@@ -80,7 +81,7 @@ func FetchNames(ctx context.Context, node *rpc.Client) PeerNames {
 
 // Label returns the text that stands for a peer in tables: its name or, if it has none, the last characters of
 // its id.
-func (n PeerNames) Label(id string) string { return cmp.Or(n[rpc.Clean(id)], ShortPeer(id)) }
+func (n PeerNames) Label(id string) string { return cmp.Or(n[rpc.Clean(id)], valuetext.ShortPeer(id)) }
 
 // SelfLabel returns the text that stands for the queried node in tables.
 func (n PeerNames) SelfLabel(id string) string {

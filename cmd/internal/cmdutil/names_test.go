@@ -1,6 +1,10 @@
 package cmdutil
 
-import "testing"
+import (
+	"testing"
+
+	"cairn/cmd/internal/valuetext"
+)
 
 func TestHasNameAcceptsFullAndShownName(t *testing.T) {
 	const agent = "cairn/1(student laptop-room-101-a)"
@@ -10,7 +14,7 @@ func TestHasNameAcceptsFullAndShownName(t *testing.T) {
 		"student lapt...-room-101-a": true,
 		"student":                    false,
 	} {
-		if hasName(agent, Sanitize(typed)) != want {
+		if hasName(agent, valuetext.Sanitize(typed)) != want {
 			t.Errorf("%q: want %v", typed, want)
 		}
 	}

@@ -11,13 +11,14 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
 )
 
 // PayeeAddress is like nodes.Address for a word that the user has typed or pasted.
 func PayeeAddress(nodes localnode.Nodes, p *chain.Params, word string) (chain.Address, error) {
-	a, err := nodes.Address(p, Sanitize(word))
+	a, err := nodes.Address(p, valuetext.Sanitize(word))
 	if missing, ok := errors.AsType[*localnode.NoWalletError](err); ok {
 		if n, unknown := nodes.On(p).Find(missing.Name); unknown == nil && n.Is(filepath.Dir(missing.Path)) {
 			err = fmt.Errorf("%w: create it with `%s`", err, "cairn wallet create"+NodeFlags(n))

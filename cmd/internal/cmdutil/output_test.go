@@ -5,17 +5,6 @@ import (
 	"testing"
 )
 
-func TestFormatHashRate(t *testing.T) {
-	for hashes, want := range map[uint64]string{
-		0: "0 H/s", 999: "999 H/s", 1000: "1 kH/s", 12_345: "12.3 kH/s", 999_499: "999 kH/s", 999_500: "1 MH/s",
-		999_999_999: "1 GH/s", 1e18: "1e+06 TH/s",
-	} {
-		if got := FormatHashRate(hashes); got != want {
-			t.Errorf("%d is %q, want %q", hashes, got, want)
-		}
-	}
-}
-
 func TestPrintableEscapesControlCharacters(t *testing.T) {
 	for s, want := range map[string]string{
 		"plain — ⅓ 漢字\nnext": "plain — ⅓ 漢字\nnext", "cairn/1.0\x1b[2J\u202e": `cairn/1.0\u001b[2J\u202e`, "a\rb\tc\x00": `a\u000db\u0009c\u0000`,
@@ -54,14 +43,6 @@ func TestTableWrapsLastColumn(t *testing.T) {
 	rows.Print(p, "  ")
 	if want := "  to    9000 CRN to\n        dcrn1qqq\n  from  a  b\n  fee\n"; p.String() != want {
 		t.Errorf("got\n%swant\n%s", p.String(), want)
-	}
-}
-
-func TestFormatSeconds(t *testing.T) {
-	for seconds, want := range map[float64]string{0.25: "0.2 s", 75: "1 min 15 s", 3e9: "34722 days", 1e12: "3.17e+04 years"} {
-		if got := FormatSeconds(seconds); got != want {
-			t.Errorf("%v s are %s, want %s", seconds, got, want)
-		}
 	}
 }
 

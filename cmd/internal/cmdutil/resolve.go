@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -71,7 +72,7 @@ func (env *Env) UnknownID(node *rpc.Client, id any, otherwise string) error {
 
 // IsID reports whether an argument has the form of a full or an abbreviated id.
 func IsID(s string) bool {
-	word := Sanitize(s)
+	word := valuetext.Sanitize(s)
 	_, err := chain.ParseHash(word)
 	_, isShort := rpc.ParseShortID(word)
 	return err == nil || isShort
@@ -88,7 +89,7 @@ func JoinIDs(ids []chain.Hash) string {
 
 // someOf lists up to fewCandidates ids, and says if there are others.
 func someOf(found []string) string {
-	return strings.Join(found[:min(len(found), fewCandidates)], " or ") + Unless(len(found) <= fewCandidates, " or another")
+	return strings.Join(found[:min(len(found), fewCandidates)], " or ") + valuetext.Unless(len(found) <= fewCandidates, " or another")
 }
 
 // CallAll sends several calls to the node in one batch. If any call fails, it returns the first error.

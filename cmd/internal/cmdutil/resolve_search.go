@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -54,7 +55,7 @@ func (a *idArgument) needsScan() bool {
 func (env *Env) newIDSearch(args []string) (*IDSearch, error) {
 	s := &IDSearch{env: env}
 	for _, arg := range args {
-		word := Sanitize(arg)
+		word := valuetext.Sanitize(arg)
 		id, err := chain.ParseHash(word)
 		short, isShort := rpc.ParseShortID(word)
 		switch {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"cairn/internal/english"
 )
 
 const (
@@ -55,7 +57,8 @@ type stream struct {
 func newPrinter(ctx context.Context) *printer {
 	p := &printer{ctx: ctx}
 	p.report = func(lines int) {
-		_, _ = fmt.Fprintln(p.messageWriter(os.Stderr), Plural(lines, "line was", "lines were"), "dropped, because output was blocked or failed")
+		_, _ = fmt.Fprintln(p.messageWriter(os.Stderr), english.Plural(lines, "line was", "lines were"),
+			"dropped, because output was blocked or failed")
 	}
 	return p
 }

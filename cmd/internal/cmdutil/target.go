@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 )
 
 // targetKey is the key of the resolved target in a command's context.
@@ -66,7 +67,7 @@ func (env *Env) Request() target.Request {
 	r.IsClient = env.flags.Lookup("cookie") != nil // see WithNodeFlags
 	if r.Command == "cairn send" {
 		for pair := range slices.Chunk(env.flags.Args(), 2) {
-			r.Payees = append(r.Payees, Sanitize(pair[0]))
+			r.Payees = append(r.Payees, valuetext.Sanitize(pair[0]))
 		}
 		r.SendsAll, _ = env.flags.GetBool("all") // the command has this flag
 	}

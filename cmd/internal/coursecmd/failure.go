@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/lab/class/course"
 	"cairn/lab/judge"
 	"cairn/lab/report"
@@ -33,7 +34,7 @@ var verbatimFields = []string{"your log", "debug"}
 // writeFailure prints a failure, followed by the steps that the student can take. seed precedes the turn.
 func writeFailure(w io.Writer, f *course.Failure, seed string, steps []field) {
 	fmt.Fprintf(w, "\n%s\n\n", cmdutil.Printable(f.What))
-	when := cmdutil.Unless(f.Turn == 0, fmt.Sprintf("%sturn %d of %s: %s", seed, f.Turn, f.Node, f.Event))
+	when := valuetext.Unless(f.Turn == 0, fmt.Sprintf("%sturn %d of %s: %s", seed, f.Turn, f.Node, f.Event))
 	fields := []field{
 		{"case", f.Case},
 		{"block", f.Block},
@@ -89,7 +90,7 @@ func saveFailure(dir string, r *course.Result, again, version string) error {
 	}}
 	page := report.Run{
 		Report: judged, Version: version, Simulated: true, Command: again, Verdicts: &report.Verdicts{Invalid: f.Invalid},
-		Title: fmt.Sprintf("Stage “%s”: %s", r.Stage, f.What), About: cmdutil.Unless(f.Case == "", "The case: "+f.Case+"."),
+		Title: fmt.Sprintf("Stage “%s”: %s", r.Stage, f.What), About: valuetext.Unless(f.Case == "", "The case: "+f.Case+"."),
 	}
 	return errors.Join(page.Write(filepath.Join(dir, reportFile)), writeFile(dir, eventsFile, f.Input), writeFile(dir, logFile, []byte(f.Log)))
 }

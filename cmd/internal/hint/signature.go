@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/internal/spelling"
 	"cairn/rpc"
@@ -200,7 +201,7 @@ func (h home) accepts(k kind, word string) bool {
 	case blockID:
 		return cmdutil.IsID(word) || isNumber(word)
 	case payee:
-		return h.nodes.HasPayee(cmdutil.Sanitize(word)) || isAddress(word)
+		return h.nodes.HasPayee(valuetext.Sanitize(word)) || isAddress(word)
 	case network:
 		return slices.Contains(h.networks, word)
 	case node:

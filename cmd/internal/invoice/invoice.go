@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -105,7 +106,7 @@ func (r *Request) setURIParam(key string, values []string) error {
 // FromArgs parses a command's argument ADDRESS, which may be a payment request, and the optional AMOUNT after it. It
 // does not check the address.
 func FromArgs(args []string) (v Request, err error) {
-	v.Address = cmdutil.Sanitize(args[0])
+	v.Address = valuetext.Sanitize(args[0])
 	if uri := sanitizeRequest(args[0]); IsURI(uri) {
 		if v, err = parseURI(uri); err != nil {
 			return v, cmdutil.Usagef("%w", err)

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/valuetext"
 	"cairn/lab"
 	"cairn/lab/scenario"
 )
@@ -171,7 +172,7 @@ func sayHashRates(env *cmdutil.Env, l *lab.Lab) error {
 			fmt.Fprintf(env.Out, "%s does not mine\n", n.Name)
 			continue
 		}
-		fmt.Fprintf(env.Out, "%s mines at %s, %.0f %% of the total\n", n.Name, cmdutil.FormatHashRate(uint64(n.HashRate)),
+		fmt.Fprintf(env.Out, "%s mines at %s, %.0f %% of the total\n", n.Name, valuetext.FormatHashRate(uint64(n.HashRate)),
 			100*float64(n.Power)/float64(max(all, 1)))
 	}
 	return nil

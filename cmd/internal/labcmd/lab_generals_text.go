@@ -8,11 +8,13 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 )
 
 func (r *generalsResult) print(w io.Writer) {
 	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n",
-		cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
+		english.Plural(r.Generals, "general", "generals"), english.Plural(r.Traitors, "traitor", "traitors"))
 	fmt.Fprint(w, "the table counts the loyal lieutenants, who must all agree, and obey a loyal commander\n\n")
 	t := cmdutil.Table{{"method", "loyal commander", "traitorous commander", "result"}}
 	addRow := func(method string, o ordersResult) {
@@ -64,7 +66,7 @@ func (r *workResult) describe() string {
 	if r.Safe == nil {
 		return "Proof of work fails. " + traitors + " eventually undo the order."
 	}
-	races := cmdutil.Unless(r.Races == 0, fmt.Sprintf(" (simulated: %d of %s)", r.Wins, cmdutil.Plural(r.Races, "race", "races")))
+	races := valuetext.Unless(r.Races == 0, fmt.Sprintf(" (simulated: %d of %s)", r.Wins, english.Plural(r.Races, "race", "races")))
 	return fmt.Sprintf("Proof of work is never certain. %s, who start when the order is given, undo it at depth %d with a chance of %s%s. "+
 		"From depth %d, the chance is below 0.1 %%. `cairn risk` covers every attack.", traitors, r.Depth, r.percentUndone(), races, *r.Safe)
 }

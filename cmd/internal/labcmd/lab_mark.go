@@ -17,7 +17,9 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
+	"cairn/internal/english"
 	"cairn/internal/sheet"
 	"cairn/lab/class/classpage"
 	"cairn/lab/class/exercise"
@@ -186,7 +188,7 @@ func studentLine(s *marks.Student, list string) []any {
 	}
 	slices.Sort(solved)
 	notes = slices.Concat(notes, s.Notes(), onlySavedNote(s, list))
-	name := s.Name + cmdutil.Unless(s.Account == "", " ("+s.Account+")")
+	name := s.Name + valuetext.Unless(s.Account == "", " ("+s.Account+")")
 	return []any{name, right, chapters, strings.Join(slices.Compact(solved), " "), strings.Join(notes, "; ")}
 }
 
@@ -243,7 +245,7 @@ func writeMarks(w io.Writer, students []*marks.Student, list string) {
 		fmt.Fprintf(w, "; %d rows share their solution with another file", copies)
 	}
 	if _, replaced := marks.CountFiles(rows); replaced > 0 {
-		fmt.Fprintf(w, "; %s replaced by further work of the same student", cmdutil.Plural(replaced, "file is", "files are"))
+		fmt.Fprintf(w, "; %s replaced by further work of the same student", english.Plural(replaced, "file is", "files are"))
 	}
 	fmt.Fprintln(w)
 }

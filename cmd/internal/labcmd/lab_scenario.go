@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/internal/spelling"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -105,10 +106,10 @@ func labCheckCommand() *cobra.Command {
 				Claims   int      `json:"expectations"`
 				Warnings []string `json:"warnings"`
 			}{s.Title, s.Names(), 0, len(s.Events), len(s.Claims), []string{}}
-			network := cmdutil.Plural(len(s.Nodes), "node", "nodes")
+			network := english.Plural(len(s.Nodes), "node", "nodes")
 			if s.Topology.Shape == scenario.Graph {
 				result.Links = len(s.FixedLinks())
-				network += ", " + cmdutil.Plural(result.Links, "link", "links")
+				network += ", " + english.Plural(result.Links, "link", "links")
 			}
 			for _, w := range sim.Warnings(s) {
 				result.Warnings = append(result.Warnings, w.String())
@@ -118,7 +119,7 @@ func labCheckCommand() *cobra.Command {
 					fmt.Fprintf(w, "warning: %s\n", warning)
 				}
 				fmt.Fprintf(w, "valid: %s, %s, %s, %v\n", network,
-					cmdutil.Plural(len(s.Events), "event", "events"), cmdutil.Plural(len(s.Claims), "expectation", "expectations"), s.Until)
+					english.Plural(len(s.Events), "event", "events"), english.Plural(len(s.Claims), "expectation", "expectations"), s.Until)
 			})
 		}),
 	}

@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/tui"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/lab"
 )
@@ -74,13 +75,13 @@ func listNodes(w io.Writer, views []labview.Node, guests []lab.Guest) {
 		if n.Trouble != "" {
 			l.Row(n.Name, state, "–", "–", "–", "–", "–")
 		} else {
-			l.Row(n.Name, state, heightOf(&n), n.Tip, n.Peers-n.Unreached, cmdutil.FormatHashRate(n.Rate), balanceOf(&n))
+			l.Row(n.Name, state, heightOf(&n), n.Tip, n.Peers-n.Unreached, valuetext.FormatHashRate(n.Rate), balanceOf(&n))
 		}
 		l.Note("  ", n.Notes(details))
 	}
 	for _, g := range guests {
 		tip := g.Tips[len(g.Tips)-1]
-		l.Row(g.Name, "guest", tip.Height, tip.ID, 1, cmdutil.FormatHashRate(uint64(g.HashRate)), "–")
+		l.Row(g.Name, "guest", tip.Height, tip.ID, 1, valuetext.FormatHashRate(uint64(g.HashRate)), "–")
 		l.Note("  ", fmt.Sprintf("guest of %s, found %d", g.Via, g.Found))
 	}
 	l.Print(w)

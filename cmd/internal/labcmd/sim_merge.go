@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/internal/english"
 	"cairn/lab/sweep"
 )
 
@@ -140,7 +141,7 @@ func checkComplete(all *sweep.Table, parts int) error {
 	for number := range parts {
 		p := part{number + 1, parts}
 		if n := len(unfinished(p.rows(all))); n > 0 {
-			missing = append(missing, fmt.Sprintf("%d/%d (%s)", p.number, p.of, cmdutil.Plural(n, "run", "runs")))
+			missing = append(missing, fmt.Sprintf("%d/%d (%s)", p.number, p.of, english.Plural(n, "run", "runs")))
 		}
 	}
 	if len(missing) > 0 {

@@ -14,7 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
+	"cairn/internal/english"
 	"cairn/internal/spelling"
 	"cairn/lab/report"
 	"cairn/lab/sweep"
@@ -114,7 +116,7 @@ func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page
 		return err
 	}
 	if missing > 0 {
-		page.Progress = fmt.Sprintf("%d of %s are missing", missing, cmdutil.Plural(r.Runs, "run", "runs"))
+		page.Progress = fmt.Sprintf("%d of %s are missing", missing, english.Plural(r.Runs, "run", "runs"))
 	}
 	for _, name := range names {
 		page.Figures = append(page.Figures, t.Figure(name, r.Points))
@@ -152,7 +154,7 @@ func suggestResults(t *sweep.Table, unknown string) string {
 		return "did you mean " + strings.Join(similar[:min(most, len(similar))], " or ") + "?"
 	}
 	usual := t.Shown()
-	return "write the title of a column" + cmdutil.Unless(len(usual) == 0, ", such as "+strings.Join(usual[:min(most, len(usual))], ", "))
+	return "write the title of a column" + valuetext.Unless(len(usual) == 0, ", such as "+strings.Join(usual[:min(most, len(usual))], ", "))
 }
 
 // writeReport writes an HTML file with all tables and figures. It also writes each figure to an SVG file.
@@ -187,5 +189,5 @@ func unfinished(rows []*sweep.Row) []*sweep.Row {
 
 // finishedOf returns how many of the runs have finished, such as "3 of 6 runs".
 func finishedOf(rows []*sweep.Row) string {
-	return fmt.Sprintf("%d of %s", len(rows)-len(unfinished(rows)), cmdutil.Plural(len(rows), "run", "runs"))
+	return fmt.Sprintf("%d of %s", len(rows)-len(unfinished(rows)), english.Plural(len(rows), "run", "runs"))
 }

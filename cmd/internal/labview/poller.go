@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
 	"cairn/lab"
@@ -155,7 +156,7 @@ func (pl *Poller) Bans(ctx context.Context, s *lab.State) map[string]string {
 		}
 		if len(by) > 0 {
 			words[banned.Name] = fmt.Sprintf("banned by %s for another %s", english.List(by),
-				cmdutil.FormatDuration(time.Duration(seconds)*time.Second))
+				valuetext.FormatDuration(time.Duration(seconds)*time.Second))
 		}
 	}
 	return words

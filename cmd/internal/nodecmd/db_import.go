@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/internal/datadir"
+	"cairn/internal/english"
 	"cairn/node"
 	"cairn/store"
 	"cairn/store/notekeeper"
@@ -74,7 +75,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 	}
 	return env.ShowDone(x, func(out io.Writer) {
 		fmt.Fprintf(out, "read %s, of which %d are new; the chain now has height %d, tip %v\n",
-			cmdutil.Plural(int(x.Blocks), "block", "blocks"), x.Added, x.Height, x.Tip)
+			english.Plural(int(x.Blocks), "block", "blocks"), x.Added, x.Height, x.Tip)
 	})
 }
 

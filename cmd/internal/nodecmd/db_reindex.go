@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/internal/datadir"
+	"cairn/internal/english"
 	"cairn/store"
 	"cairn/store/notekeeper"
 )
@@ -118,14 +119,14 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 }
 
 func (r *reindexResult) print(out io.Writer) {
-	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", cmdutil.Plural(r.Blocks, "block", "blocks"), r.Height, r.Tip)
+	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", english.Plural(r.Blocks, "block", "blocks"), r.Height, r.Tip)
 	if len(r.Broken) > 0 {
 		fmt.Fprintln(out, "These parts could not be recovered:")
 		printSome(out, r.Broken, 0)
 	}
 	if r.Lost > 0 {
 		fmt.Fprintf(out, "%s lost: the node downloads them again from its peers, or `cairn db import` reads them from a file\n",
-			cmdutil.Plural(r.Lost, "block is", "blocks are"))
+			english.Plural(r.Lost, "block is", "blocks are"))
 	}
 	if !r.SameTip {
 		fmt.Fprintln(out, "The tip differs from that of the old database.")

@@ -10,7 +10,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/daemon"
+	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/store"
 )
@@ -98,10 +100,10 @@ func verify(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger) (v v
 func (v *verifyResult) print(out io.Writer) {
 	if v.Sound {
 		fmt.Fprintf(out, "no faults: %s up to height %d, tip %v, checked in %s\n",
-			cmdutil.Plural(v.Blocks, "block", "blocks"), v.Height, v.Tip, cmdutil.FormatDuration(time.Duration(v.Seconds)))
+			english.Plural(v.Blocks, "block", "blocks"), v.Height, v.Tip, valuetext.FormatDuration(time.Duration(v.Seconds)))
 		return
 	}
-	fmt.Fprintf(out, "%s:\n", cmdutil.Plural(len(v.Faults)+v.More, "fault", "faults"))
+	fmt.Fprintf(out, "%s:\n", english.Plural(len(v.Faults)+v.More, "fault", "faults"))
 	printSome(out, v.Faults, v.More)
 	fmt.Fprintf(out, "Next: `%s` builds a new database from the valid blocks, and keeps this one.\n"+
 		"The node downloads lost blocks again from its peers, or `cairn db import` reads them from a file.\n", v.Next)

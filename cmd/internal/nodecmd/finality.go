@@ -19,7 +19,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
+	"cairn/internal/english"
 	"cairn/node/finality"
 	"cairn/node/finality/validatorkey"
 	"cairn/store"
@@ -91,7 +93,7 @@ func (o *networkOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	for _, arg := range args[1:] {
-		name, key, hasKey := strings.Cut(cmdutil.Sanitize(arg), "=")
+		name, key, hasKey := strings.Cut(valuetext.Sanitize(arg), "=")
 		if !hasKey {
 			return cmdutil.Usagef("%q is not NAME=KEY: `cairn finality key` prints a validator's KEY", arg)
 		}
@@ -111,7 +113,7 @@ func (o *networkOptions) run(env *cmdutil.Env, args []string) error {
 	return env.Show(p, func(out io.Writer) {
 		fmt.Fprintf(out, "network %s, genesis %v\n", p.Name, p.GenesisID())
 		fmt.Fprintf(out, "a block becomes final with the votes of %d of %s\n", finality.New(p).Quorum(),
-			cmdutil.Plural(len(v.Members), "validator", "validators"))
+			english.Plural(len(v.Members), "validator", "validators"))
 		fmt.Fprintf(out, "give %s to everyone who runs a node\n", args[0])
 	})
 }

@@ -8,13 +8,14 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/node/finality/validatorkey"
 )
 
 // parseValidatorKey parses the KEY in NAME=KEY. It refuses a key with which the validator could never vote, as far as
 // that can be known. Network files are not checked in this way, because those with such a key must still open.
 func parseValidatorKey(text string) (key chain.PublicKey, err error) {
-	if err := key.UnmarshalText([]byte(cmdutil.Sanitize(text))); err != nil {
+	if err := key.UnmarshalText([]byte(valuetext.Sanitize(text))); err != nil {
 		return key, err
 	}
 	if dir := folderWithSecret(key); dir != "" {

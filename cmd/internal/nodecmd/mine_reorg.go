@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletcmd"
+	"cairn/internal/english"
 	"cairn/miner/reorg"
 	"cairn/rpc"
 )
@@ -137,7 +138,7 @@ func withSpinner(env *cmdutil.Env, what string, work func() error) error {
 
 func printReorg(env *cmdutil.Env, out io.Writer, r *rpc.GeneratedReorg) {
 	fmt.Fprintf(out, "replaced %s above height %d by %d, and mined %s again\n",
-		cmdutil.Plural(int(r.Depth), "block", "blocks"), r.Ancestor.Height, len(r.Blocks), cmdutil.Plural(r.Remined, "payment", "payments"))
+		english.Plural(int(r.Depth), "block", "blocks"), r.Ancestor.Height, len(r.Blocks), english.Plural(r.Remined, "payment", "payments"))
 	var t cmdutil.Table
 	for _, tx := range r.Omitted {
 		t.Row(rpc.Clean(tx.Reason), tx.ID)
@@ -151,6 +152,6 @@ func printReorg(env *cmdutil.Env, out io.Writer, r *rpc.GeneratedReorg) {
 	}
 	if len(r.Lagging) > 0 {
 		fmt.Fprintf(out, "%s not followed yet, so the old branch may still win: see `%s`\n",
-			cmdutil.Plural(len(r.Lagging), "peer has", "peers have"), env.ToSameNode("cairn peers"))
+			english.Plural(len(r.Lagging), "peer has", "peers have"), env.ToSameNode("cairn peers"))
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/miner/genesis"
 )
 
@@ -61,7 +62,7 @@ func reportGenesisSearch(ctx context.Context, difficulty int64, hashes *atomic.U
 		tried, elapsed := float64(hashes.Load()), time.Since(began).Seconds()
 		if tried > 0 {
 			note(fmt.Sprintf("  %.0fM hashes in %.0f s; on average, a block needs %.0fM, or %s", tried/1e6, elapsed,
-				float64(difficulty)/1e6, cmdutil.FormatSeconds(float64(difficulty)/tried*elapsed)))
+				float64(difficulty)/1e6, valuetext.FormatSeconds(float64(difficulty)/tried*elapsed)))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 )
 
@@ -58,7 +59,7 @@ func (rm *networkRemoval) run(env *cmdutil.Env, args []string) error {
 		return fmt.Errorf("%v is running, so nothing was deleted: first run `cairn node stop --all --network %s`", running[0], name)
 	}
 	question := fmt.Sprintf("Delete the network %s%s?", name,
-		cmdutil.Unless(len(nodes) == 0, " and "+english.Plural(len(nodes), "node", "nodes")))
+		valuetext.Unless(len(nodes) == 0, " and "+english.Plural(len(nodes), "node", "nodes")))
 	removed, err := rm.remove(env, nodes, question)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/valuetext"
 )
 
 // networkRules is a network that has no genesis block yet.
@@ -162,7 +163,7 @@ func parseBlocks(value string) (uint64, error) {
 }
 
 func (r *networkRules) setBlockSize(value string) error {
-	size, err := ParseHashrate(strings.TrimRight(value, "bB")) // it has the same prefixes
+	size, err := valuetext.ParseHashrate(strings.TrimRight(value, "bB")) // it has the same prefixes
 	if err != nil || size < chain.MinBlockLimit || size > chain.MaxBlockLimit {
 		return fmt.Errorf("give %d to %d bytes, written like 250000, 250kB or 1MB", chain.MinBlockLimit, chain.MaxBlockLimit)
 	}
@@ -171,7 +172,7 @@ func (r *networkRules) setBlockSize(value string) error {
 }
 
 func (r *networkRules) setDifficulty(value string) error {
-	hashes, err := ParseHashrate(value)
+	hashes, err := valuetext.ParseHashrate(value)
 	if err != nil || hashes < 2 || hashes > maxDifficulty {
 		return fmt.Errorf("give 2 to %d hashes, written like 500k or 20M; later blocks adapt to the miners", maxDifficulty)
 	}

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -30,7 +31,7 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 	if r.node.Params == nil {
 		return
 	}
-	gone := goneNode{r.node, localnode.List().On(r.node.Params), cmdutil.Unless(!r.deletesWallet, r.Wallet)}
+	gone := goneNode{r.node, localnode.List().On(r.node.Params), valuetext.Unless(!r.deletesWallet, r.Wallet)}
 	r.Forgotten = map[string]localnode.Flags{}
 	for _, other := range gone.remaining {
 		warn := func(format string, arg any) {

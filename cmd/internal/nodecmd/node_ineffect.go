@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/miner"
 	"cairn/rpc"
@@ -106,7 +107,7 @@ func (n runningNode) canonical(s settings) settings {
 	s.Start.Name = cmp.Or(s.Start.Name, n.NameWith(""))
 	s.Start.Role = canonicalRole(s.Start.Role)
 	s.Mining.Threads = cmp.Or(s.Mining.Threads, min(runtime.GOMAXPROCS(0), miner.MaxThreads))
-	s.mineTo = strings.ToLower(cmp.Or(cmdutil.Sanitize(s.mineTo), n.Name)) // by default, the node's own wallet is paid
+	s.mineTo = strings.ToLower(cmp.Or(valuetext.Sanitize(s.mineTo), n.Name)) // by default, the node's own wallet is paid
 	if at, err := netip.ParseAddrPort(n.Last.PeerAddr); err == nil && len(s.Network.Listen) == 0 {
 		s.Network.Listen, _ = s.Network.AddressesAt(int(at.Port()))
 	}

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/datadir"
 	"cairn/rpc"
@@ -164,7 +165,7 @@ func printStates(out io.Writer, states []nodeState) {
 			peers = "off"
 		}
 		if s.Computer != "" {
-			s.State = cmdutil.Unless(s.State != stateKilled, "killed, or ") + "on " + s.Computer
+			s.State = valuetext.Unless(s.State != stateKilled, "killed, or ") + "on " + s.Computer
 		}
 		table.Row(name, cmp.Or(s.Network, "?"), s.State, height, peers, mining, belowHome(s.Dir))
 	}

@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
@@ -78,7 +79,7 @@ func (m startMessage) cureOfOverride(flag string) string {
 
 func (m startMessage) print(w io.Writer) {
 	p := m.Params
-	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, cmdutil.Unless(m.Start.Name == "", ", as "+cmdutil.Printable(m.Start.Name)))
+	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, valuetext.Unless(m.Start.Name == "", ", as "+cmdutil.Printable(m.Start.Name)))
 	fmt.Fprintf(w, "  data     %s\n", m.Before.Dir)
 	for _, note := range m.env.ConfigNotes(m.cureOfOverride) {
 		fmt.Fprintf(w, "  config   %s\n", note)
@@ -165,7 +166,7 @@ func (m startMessage) printNeighbours(w io.Writer) {
 
 func (m startMessage) printMining(w io.Writer) {
 	limit := uint64(m.Mining.HashRate)
-	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
+	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), valuetext.Unless(limit == 0, ", at up to "+valuetext.FormatHashRate(limit)))
 }
 
 // peerAddresses returns the node's TCP addresses as HOST:PORT, or its multiaddresses if it has none.
@@ -190,7 +191,7 @@ func (m startMessage) rewardWords() string {
 func (m startMessage) nextCommands() (lines []string) {
 	p := m.Params
 	if m.Mining.To == nil && m.started.Wallet == nil {
-		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!localnode.IsDevLike(p), " --no-passphrase")))
+		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+valuetext.Unless(!localnode.IsDevLike(p), " --no-passphrase")))
 	}
 	if !localnode.IsDevLike(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
@@ -213,9 +214,9 @@ func (m startMessage) nextCommands() (lines []string) {
 // secondNode returns the command that starts another node, which connects to this one.
 func (m startMessage) secondNode() string {
 	name := freeName(m.env.Target().Nodes(), "ben") // as in the program's help
-	network := cmdutil.Unless(m.Params.Name == target.DefaultNetwork, " --network "+m.Params.Name)
+	network := valuetext.Unless(m.Params.Name == target.DefaultNetwork, " --network "+m.Params.Name)
 	if m.env.Target().NetworkFile.Value != "" {
 		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.Before.Dir, datadir.Network))
 	}
-	return "cairn node start " + name + network + cmdutil.Unless(m.Start.Role.Mines || m.Params.OnDemand, " --mine")
+	return "cairn node start " + name + network + valuetext.Unless(m.Start.Role.Mines || m.Params.OnDemand, " --mine")
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/schollz/progressbar/v3"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/node"
 	"cairn/rpc"
 )
@@ -90,7 +92,7 @@ func (c *catchUp) endProgress(height uint64, now time.Time) {
 	c.bar = nil
 	if c.firstBlock > 0 && height >= c.firstBlock {
 		fmt.Fprintf(c.out, "caught up: height %d, %s in %s\n",
-			height, cmdutil.Plural(int(height-c.firstBlock+1), "block", "blocks"), cmdutil.FormatDuration(now.Sub(c.since)))
+			height, english.Plural(int(height-c.firstBlock+1), "block", "blocks"), valuetext.FormatDuration(now.Sub(c.since)))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 )
 
 // flagsToRemember returns the flags that start the same node from any folder.
@@ -32,7 +33,7 @@ func absoluteLabels(labels []string) (list []string) {
 		if _, err := os.Stat(value); err == nil {
 			label = name + "=" + target.AbsolutePath(value)
 		} else if value != "" && !filepath.IsAbs(value) {
-			label = name + "=" + cmdutil.Sanitize(value)
+			label = name + "=" + valuetext.Sanitize(value)
 		}
 		list = append(list, label)
 	}

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/test/testfile"
 )
 
@@ -19,7 +20,7 @@ func restartPlan(t *testing.T, args string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return flagWords(plan.flags) + cmdutil.Unless(plan.password == "", " and a password")
+	return flagWords(plan.flags) + valuetext.Unless(plan.password == "", " and a password")
 }
 
 func planOfRestart(t *testing.T, args string) (startPlan, error) {

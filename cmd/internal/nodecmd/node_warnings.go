@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -40,10 +40,10 @@ func describeRecord(r slog.Record) string {
 	var details []string
 	r.Attrs(func(a slog.Attr) bool {
 		_, isError := a.Value.Any().(error)
-		details = append(details, cmdutil.Unless(isError, a.Key+": ")+a.Value.String())
+		details = append(details, valuetext.Unless(isError, a.Key+": ")+a.Value.String())
 		return true
 	})
-	return r.Message + cmdutil.Unless(details == nil, " ("+strings.Join(details, "; ")+")")
+	return r.Message + valuetext.Unless(details == nil, " ("+strings.Join(details, "; ")+")")
 }
 
 // take returns the warnings, and ends their collection.

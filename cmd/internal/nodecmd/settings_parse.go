@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/valuetext"
 	"cairn/daemon"
 	"cairn/miner"
 )
@@ -103,7 +104,7 @@ func (d networkDefaults) parseHashrate(_, text string) (float64, error) {
 	if text == "" {
 		return d.hashRate, nil
 	}
-	return ParseHashrate(text)
+	return valuetext.ParseHashrate(text)
 }
 
 func (d networkDefaults) parseNAT(flag, text string) (bool, error) {

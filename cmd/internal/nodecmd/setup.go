@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 )
 
@@ -132,7 +133,7 @@ func newRulesAdvice(n localnode.Node) string {
 	if n.Params.Validators != nil { // their votes would still name the deleted blocks
 		return "a network with validators cannot start over, so undo that change, or create another network"
 	}
-	start := target.StartCommand(n) + cmdutil.Unless(n.IsService(), " --network "+n.Params.Name)
+	start := target.StartCommand(n) + valuetext.Unless(n.IsService(), " --network "+n.Params.Name)
 	return fmt.Sprintf("to delete its chain, and start it with the new rules, run `%s`, then `%s`, and then `%s`",
 		cmdutil.NodeCommand("stop", n), cmdutil.NodeCommand("reset", n), start)
 }

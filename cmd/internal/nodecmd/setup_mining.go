@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/wallet"
 )
@@ -22,8 +23,8 @@ func (r resolver) resolveMining(s noderun.Setup) (m noderun.Mining, err error) {
 	if m.To, err = r.rewardAddress(s); err != nil {
 		return m, err
 	}
-	if _, err := s.Params.ParseAddress(cmdutil.Sanitize(r.settings.mineTo)); m.To != nil && err != nil {
-		m.ToName = cmdutil.Sanitize(r.settings.mineTo)
+	if _, err := s.Params.ParseAddress(valuetext.Sanitize(r.settings.mineTo)); m.To != nil && err != nil {
+		m.ToName = valuetext.Sanitize(r.settings.mineTo)
 	}
 	if hasPrefundedCoins(s.Params) {
 		m.Fallback = new(chain.Prefunded()[0])

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 )
 
 // presentPeers returns the addresses and names of the node's peers, without the inviter.
@@ -112,7 +113,7 @@ func parseLabels(p *chain.Params, values []string) (labels []noderun.Label, err 
 
 func parseLabel(p *chain.Params, value string) (noderun.Label, error) {
 	name, text, _ := strings.Cut(value, "=")
-	address, err := p.ParseAddress(cmdutil.Sanitize(text))
+	address, err := p.ParseAddress(valuetext.Sanitize(text))
 	label := noderun.Label{Name: name, Address: address}
 	if _, missing := os.Stat(text); err != nil && missing == nil {
 		label.Wallet, err = text, checkWallet(text, p)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
 	"cairn/rpc"
@@ -18,21 +19,21 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	a := &info.Agreement
 	names := cmdutil.NamesOf(a)
 	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
-	own, note := risk(a.Self.Depth), cmdutil.Unless(v.Risk == nil, RiskNote)
+	own, note := risk(a.Self.Depth), valuetext.Unless(v.Risk == nil, RiskNote)
 	if v.Outcome == verdict.Final { // peers do not report what is final on them, and the risks of their depths would mislead
 		note, risk = "", func(*int64) string { return "" }
 	}
 	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
-	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), own, a.Self.Height, idOr(out, a.Self.Tip, "?"), "now", "")
+	t.Row(names.SelfLabel(a.Self.Peer), valuetext.FormatDepth(a.Self.Depth), own, a.Self.Height, idOr(out, a.Self.Tip, "?"), "now", "")
 	for _, o := range cmdutil.PeersByName(a) {
 		height, heard := "?", "never"
 		if o.Tip != nil {
 			height = fmt.Sprint(o.Height)
 		}
 		if o.Tip != nil || o.Age > 0 {
-			heard = cmdutil.FormatDuration(time.Duration(o.Age)) + " ago"
+			heard = valuetext.FormatDuration(time.Duration(o.Age)) + " ago"
 		}
-		t.Row(names.Label(o.Peer), cmdutil.FormatDepth(o.Depth), risk(o.Depth), height, idOr(out, o.Tip, "?"), heard, standing(o))
+		t.Row(names.Label(o.Peer), valuetext.FormatDepth(o.Depth), risk(o.Depth), height, idOr(out, o.Tip, "?"), heard, standing(o))
 	}
 	t.Print(out, "")
 	cmdutil.WrapNote(out, "", tally(CountedRows(*a)))

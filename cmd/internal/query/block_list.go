@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -57,7 +58,7 @@ func fetchListedBlock(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (b list
 
 // sayBlocks prints a row for each block. If a terminal is too narrow for the rows, their times omit the year and zone.
 func sayBlocks(out io.Writer, blocks []listedBlock) {
-	l := blockList(blocks, cmdutil.FormatTime)
+	l := blockList(blocks, valuetext.FormatTime)
 	if !l.Fits(out) {
 		l = blockList(blocks, func(unix uint32) string { return time.Unix(int64(unix), 0).Format(time.Stamp) })
 	}

@@ -3,9 +3,9 @@ package query
 import (
 	"fmt"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
 	"cairn/converge/verdict"
+	"cairn/internal/english"
 )
 
 // A Claim is a verdict on a user's goal, as `cairn wait` and `cairn watch` word it. A goal with fewer blocks or nodes
@@ -75,14 +75,14 @@ func (c Claim) Reached() string {
 
 // Progress returns a text such as "2 of 3 nodes reached depth 6".
 func (c Claim) Progress() string {
-	return fmt.Sprintf("%d of %s reached depth %d", c.Count.Have, cmdutil.Plural(len(c.nodes), "node", "nodes"), c.goal.Depth)
+	return fmt.Sprintf("%d of %s reached depth %d", c.Count.Have, english.Plural(len(c.nodes), "node", "nodes"), c.goal.Depth)
 }
 
 func (c Claim) describeDepth() string {
 	if c.Outcome == verdict.RuledOut {
-		return "excluded by at least " + cmdutil.Plural(int(max(c.goal.Depth, 1)), "block", "blocks")
+		return "excluded by at least " + english.Plural(int(max(c.goal.Depth, 1)), "block", "blocks")
 	}
-	return "at least " + cmdutil.Plural(int(c.goal.Depth), "block", "blocks") + " deep"
+	return "at least " + english.Plural(int(c.goal.Depth), "block", "blocks") + " deep"
 }
 
 // countExcluding returns the number of nodes on which the rival has the goal's depth.

@@ -10,6 +10,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -103,9 +105,9 @@ func annotateBlock(p *chain.Params, raw []byte) (*encoding, error) {
 	}
 	a, h := annotator{p: p, rest: raw}, b.Header
 	a.add(4, "version %08x; miners may use some bits as a second nonce", h.Version)
-	a.add(32, "the parent's id %s, reversed", cmdutil.Short(h.Prev))
+	a.add(32, "the parent's id %s, reversed", valuetext.Short(h.Prev))
 	a.add(32, "merkle root: one hash of all transactions")
-	a.add(4, "time %d, which is %s", h.Time, cmdutil.FormatTime(h.Time))
+	a.add(4, "time %d, which is %s", h.Time, valuetext.FormatTime(h.Time))
 	a.add(4, "bits %v, short for the target", h.Bits)
 	a.add(4, "nonce %d", h.Nonce)
 	a.addCount(1+len(b.Txs), "transaction", "transactions")
@@ -137,7 +139,7 @@ func (a *annotator) add(size int, format string, args ...any) {
 }
 
 func (a *annotator) addCount(n int, one, many string) {
-	a.add(chain.VarintSize(uint64(n)), "%s", cmdutil.Plural(n, one, many))
+	a.add(chain.VarintSize(uint64(n)), "%s", english.Plural(n, one, many))
 }
 
 // addKind describes the first byte of a transaction.
@@ -157,7 +159,7 @@ func (a *annotator) addPayment(tx *chain.Tx) {
 	a.addKind("a payment")
 	a.addCount(len(tx.Inputs), "input:", "inputs:")
 	for _, in := range tx.Inputs {
-		a.add(32, "  the coin of transaction %s, reversed", cmdutil.Short(in.Prev.Tx))
+		a.add(32, "  the coin of transaction %s, reversed", valuetext.Short(in.Prev.Tx))
 		a.add(4, "  its output %d", in.Prev.Index)
 		a.add(8, "  %d grains, or %v CRN", uint64(in.Value), in.Value.Text())
 		a.add(32, "  of the owner %s", a.address(in.Owner))
@@ -181,7 +183,7 @@ func (a *annotator) addData(data []byte, name, meaning string) {
 		a.add(1, "an empty %s", name)
 		return
 	}
-	a.add(chain.VarintSize(uint64(len(data))), "%s of %s:", name, cmdutil.Plural(len(data), "byte", "bytes"))
+	a.add(chain.VarintSize(uint64(len(data))), "%s of %s:", name, english.Plural(len(data), "byte", "bytes"))
 	a.add(len(data), "  %s", meaning)
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -88,7 +90,7 @@ func (f forkView) print(out io.Writer) {
 	details.Print(out)
 }
 
-func formatMillis(at int64) string { return cmdutil.LocalTime(time.DateTime, time.UnixMilli(at)) }
+func formatMillis(at int64) string { return valuetext.LocalTime(time.DateTime, time.UnixMilli(at)) }
 
 // newestRival returns the tip of the newest valid side branch, or nil if the last reorganisation is newer.
 func (f forkView) newestRival() (newest *rpc.StoryBlock) {
@@ -137,7 +139,7 @@ func printKeptBranch(out io.Writer, d *rpc.Duel) {
 func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
 	count := "no payment"
 	if r.Txs > 0 {
-		count = cmdutil.Plural(r.Txs, "payment", "payments")
+		count = english.Plural(r.Txs, "payment", "payments")
 	}
 	cmdutil.Wrap(out, "", sentence(when+describeSwitch(r)+", and undid "+count))
 	if len(f.undone) == 0 {

@@ -9,6 +9,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -79,7 +81,7 @@ func (p *pool) addBodies(env *cmdutil.Env, node *rpc.Client) error {
 // print lists the transactions, with the parties of those that have a body.
 func (p *pool) print(out io.Writer) {
 	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %d grains per 1000 bytes\n",
-		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees.Text(), p.MinFee)
+		english.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees.Text(), p.MinFee)
 	if len(p.Txs) == 0 {
 		return
 	}
@@ -91,22 +93,14 @@ func (p *pool) print(out io.Writer) {
 			parties, amount = describeTransfer(e.body)
 			memo = rpc.Clean(e.body.MemoText)
 		}
-		l.Row(e.ID, parties, amount, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), cmdutil.Unless(!e.Own, "yes"))
+		l.Row(e.ID, parties, amount, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), valuetext.Unless(!e.Own, "yes"))
 		l.Note(cmdutil.MemoLabel, memo)
 	}
 	l.Print(out)
 }
 
-func (tx *poolTx) rate() uint64 { return PerKilobyte(tx.Fees.Base, tx.VSize) }
+func (tx *poolTx) rate() uint64 { return valuetext.PerKilobyte(tx.Fees.Base, tx.VSize) }
 
 func (tx *poolTx) waited() string {
-	return cmdutil.FormatDuration(max(time.Since(time.Unix(tx.Time, 0)), 0))
-}
-
-// PerKilobyte returns a fee rate in grains per 1000 bytes.
-func PerKilobyte(fee rpc.Amount, size int) uint64 {
-	if size < 1 {
-		return 0
-	}
-	return uint64(fee) * 1000 / uint64(size)
+	return valuetext.FormatDuration(max(time.Since(time.Unix(tx.Time, 0)), 0))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -18,8 +19,8 @@ func sayParties(out io.Writer, tx *rpc.Tx) {
 // describeTransfer returns texts such as "you → ben" and "5 CRN". The amount is "" if it is unknown.
 func describeTransfer(tx *rpc.Tx) (parties, amount string) {
 	transfer := tx.DeriveTransfer()
-	from, to := cmdutil.FormatParties(transfer)
-	return from + " → " + to, cmdutil.FormatPaid(transfer, rpc.Amount.Text)
+	from, to := valuetext.FormatParties(transfer)
+	return from + " → " + to, valuetext.FormatPaid(transfer, rpc.Amount.Text)
 }
 
 // minerOf returns the name of a block's miner: the recipient of its coinbase, which is nil if it is unknown.
@@ -31,6 +32,6 @@ func minerOf(height uint64, coinbase *rpc.Tx) string {
 	case coinbase == nil:
 		return unknown
 	}
-	_, to := cmdutil.FormatParties(coinbase.DeriveTransfer())
+	_, to := valuetext.FormatParties(coinbase.DeriveTransfer())
 	return cmp.Or(to, unknown)
 }

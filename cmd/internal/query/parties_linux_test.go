@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -99,7 +100,7 @@ func TestMempoolDescribesFirstPayments(t *testing.T) {
 		if i+1 >= 50 || i+1 == replaced {
 			want = " ? ? 224 0.00000224 1000 "
 		}
-		if strings.Count(text, cmdutil.Short(id)+want) != 1 {
+		if strings.Count(text, valuetext.Short(id)+want) != 1 {
 			t.Fatalf("payment %d lacks %q:\n%s", i+1, want, shown.Out)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/internal/nodename"
 	"cairn/rpc"
@@ -88,7 +89,7 @@ func whyUnreached(a rpc.AddedNode) string {
 	switch {
 	case a.Until != 0:
 		left := max(time.Until(time.Unix(a.Until, 0)), time.Second)
-		return fmt.Sprintf("banned for another %s because it broke the rules (%s)", cmdutil.FormatDuration(left), rpc.Clean(a.Reason))
+		return fmt.Sprintf("banned for another %s because it broke the rules (%s)", valuetext.FormatDuration(left), rpc.Clean(a.Reason))
 	case a.Reason != "":
 		return "because " + rpc.Clean(a.Reason)
 	}
@@ -119,11 +120,11 @@ func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked m
 			way = "in"
 		}
 		if p.Tip != nil {
-			height, heard = fmt.Sprint(p.Height), cmdutil.FormatDuration(time.Duration(p.Age))+" ago"
+			height, heard = fmt.Sprint(p.Height), valuetext.FormatDuration(time.Duration(p.Age))+" ago"
 		}
 		tip, ping := idOr(out, p.Tip, "?"), fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
 		program, _, _ := strings.Cut(p.Agent, "(")
-		remark := cmdutil.Unless(!forked[p.ID], "on a fork")
+		remark := valuetext.Unless(!forked[p.ID], "on a fork")
 		full.Row(rpc.Clean(p.ID), way, height, tip, heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address), remark)
 		short.Row(names.Label(p.ID), way, height, tip, heard, ping, rpc.Clean(program), rpc.Clean(shortAddress(p.Address)), remark)
 	}
@@ -157,8 +158,8 @@ func sayBans(out io.Writer, bans []rpc.Ban, names cmdutil.PeerNames) {
 		if name := nodename.Shown(b.Agent); name != "" {
 			who = rpc.Clean(name + ", " + b.Address)
 		}
-		t.Row(who, cmdutil.FormatDuration(time.Duration(b.Duration)*time.Second),
-			cmdutil.FormatDuration(time.Duration(b.Remaining)*time.Second), why)
+		t.Row(who, valuetext.FormatDuration(time.Duration(b.Duration)*time.Second),
+			valuetext.FormatDuration(time.Duration(b.Remaining)*time.Second), why)
 	}
 	t.Print(out, "")
 }

@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -120,7 +121,7 @@ func banCommand() *cobra.Command {
 	cmd := peerCommand("ban {NAME | PEER-ID | ADDRESS}", "Disconnect and ban a peer, an IP address or a subnet",
 		func(c peerChange) (string, error) {
 			lasts = max(lasts, time.Second) // setban counts in seconds, and treats 0 as its default
-			return "banned " + c.typed + " for " + cmdutil.FormatDuration(lasts), c.call("setban", c.peer, "add", int64(lasts.Seconds()))
+			return "banned " + c.typed + " for " + valuetext.FormatDuration(lasts), c.call("setban", c.peer, "add", int64(lasts.Seconds()))
 		})
 	cmd.Example = "  cairn peers ban ben --for 10m\n  cairn peers ban 192.0.2.0/24"
 	cmd.Flags().DurationVar(&lasts, "for", 24*time.Hour, "the duration of the ban")

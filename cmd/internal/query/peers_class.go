@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -41,7 +42,7 @@ func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
 	full.Row("PAY AS", "NAME", "ID", "OFFERS", "")
 	short.Row("PAY AS", "NAME", "ID", "OFFERS", "")
 	for _, n := range offering {
-		name, id := rpc.Clean(nodename.Shown(n.Agent)), cmdutil.ShortPeer(n.ID)
+		name, id := rpc.Clean(nodename.Shown(n.Agent)), valuetext.ShortPeer(n.ID)
 		full.Row(n.Payee, name, id, n.Address, noteOn(&n))
 		short.Row(n.Payee, name, id, nodename.ShortID(n.Address), noteOn(&n))
 	}

@@ -16,7 +16,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -219,7 +221,7 @@ func readProof(env *cmdutil.Env, from string) (*chain.MerkleProof, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	raw, err := hex.DecodeString(cmdutil.Sanitize(said))
+	raw, err := hex.DecodeString(valuetext.Sanitize(said))
 	if err != nil {
 		return nil, cmdutil.Usagef("%q is neither a file nor a proof in hex: `cairn proof TXID` makes one", fmt.Sprintf("%.60s", from))
 	}
@@ -290,7 +292,7 @@ func checkProof(p *chain.Params, headers io.Reader, proof *chain.MerkleProof, tx
 		},
 	}
 	for _, q := range Adversaries {
-		v.Risk = append(v.Risk, proofRisk{q, round(converge.Reversal(q, int(min(v.Depth, maxRisky))), exactDigits)})
+		v.Risk = append(v.Risk, proofRisk{q, valuetext.Round(converge.Reversal(q, int(min(v.Depth, maxRisky))), exactDigits)})
 	}
 	return v, nil
 }
@@ -330,7 +332,7 @@ func walkHeaders(p *chain.Params, headers io.Reader, block chain.Hash) (tip chai
 }
 
 func (v *proofVerdict) print(out io.Writer) {
-	fmt.Fprintf(out, "valid: %s deep in these headers, at height %d\n", cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Height)
+	fmt.Fprintf(out, "valid: %s deep in these headers, at height %d\n", english.Plural(int(v.Depth), "block", "blocks"), v.Height)
 	var t cmdutil.Table
 	for _, id := range v.Txs {
 		t.Row("transaction", id)
@@ -345,7 +347,7 @@ func (v *proofVerdict) print(out io.Writer) {
 	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", genesis, workWords(v.Work))
 	for _, r := range v.Risk {
 		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",
-			FormatChance(r.Adversary), roughChance(r.Probability))
+			valuetext.FormatChance(r.Adversary), roughChance(r.Probability))
 	}
 	fmt.Fprintf(out, "assuming that %s, and that %s\n", v.Assumes[0], v.Assumes[1])
 }

@@ -7,14 +7,15 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 )
 
 // print begins with the advice. With the default flags, the whole text fits a terminal of 24 rows.
 func (r *risk) print(out io.Writer) {
-	fmt.Fprintf(out, "For a risk below %s, against an attacker\n", FormatChance(r.Wanted))
+	fmt.Fprintf(out, "For a risk below %s, against an attacker\n", valuetext.FormatChance(r.Wanted))
 	for _, w := range r.Wait {
-		fmt.Fprintf(out, "  with %s of the mining: %s\n", FormatChance(w.Adversary), w.describe())
+		fmt.Fprintf(out, "  with %s of the mining: %s\n", valuetext.FormatChance(w.Adversary), w.describe())
 	}
 	cmdutil.WrapNote(out, "", r.describeFalseTimes())
 	fmt.Fprintln(out)
@@ -44,9 +45,9 @@ func (r *risk) describeFalseTimes() string {
 		switch {
 		case w.SafeFalseTimes == nil:
 		case w.Resisting == nil:
-			needs = append(needs, fmt.Sprintf("more than depth %d against %s", farthestFalseTimes, FormatChance(w.Adversary)))
+			needs = append(needs, fmt.Sprintf("more than depth %d against %s", farthestFalseTimes, valuetext.FormatChance(w.Adversary)))
 		case *w.Resisting > *w.Safe:
-			needs = append(needs, fmt.Sprintf("depth %d against %s", *w.Resisting, FormatChance(w.Adversary)))
+			needs = append(needs, fmt.Sprintf("depth %d against %s", *w.Resisting, valuetext.FormatChance(w.Adversary)))
 		}
 	}
 	if len(needs) > 0 {
@@ -55,7 +56,7 @@ func (r *risk) describeFalseTimes() string {
 	if r.Odds != nil && r.FalseTimes != nil && *r.FalseTimes > r.Bound {
 		effects = append(effects, fmt.Sprintf("the risk at depth %d is about %s", r.Depth, roughChance(*r.FalseTimes)))
 	}
-	return cmdutil.Unless(len(effects) == 0, fmt.Sprintf("If he forges block times on %s, %s.", r.network, strings.Join(effects, ", and ")))
+	return valuetext.Unless(len(effects) == 0, fmt.Sprintf("If he forges block times on %s, %s.", r.network, strings.Join(effects, ", and ")))
 }
 
 // tableDepths are those of the default depths that get a row.
@@ -66,7 +67,7 @@ func (r *risk) table() cmdutil.Table {
 	var t cmdutil.Table
 	head, under := []any{"RISK AT"}, []any{"DEPTH"}
 	for _, w := range r.Wait {
-		head = append(head, "with "+FormatChance(w.Adversary), "")
+		head = append(head, "with "+valuetext.FormatChance(w.Adversary), "")
 		under = append(under, "plain", "any attack")
 	}
 	t.Row(head...)
@@ -87,8 +88,8 @@ func (r *risk) table() cmdutil.Table {
 
 // roughChance formats a probability as a percentage with two significant digits. Only a certainty is 100 %.
 func roughChance(p float64) string {
-	if p < 1 && round(p, 2) == 1 {
+	if p < 1 && valuetext.Round(p, 2) == 1 {
 		return ">99 %"
 	}
-	return FormatChance(round(p, 2))
+	return valuetext.FormatChance(valuetext.Round(p, 2))
 }

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -30,7 +31,8 @@ func (s *staleRate) describe() string {
 	if s == nil {
 		return "unknown, because no node answers"
 	}
-	text := fmt.Sprintf("%d, for the last %d blocks of the best chain (%s of all)", s.Stale, s.Window, FormatChance(round(s.Rate, 3)))
+	text := fmt.Sprintf("%d, for the last %d blocks of the best chain (%s of all)",
+		s.Stale, s.Window, valuetext.FormatChance(valuetext.Round(s.Rate, 3)))
 	if s.Ignored > 0 {
 		text += fmt.Sprintf(". %d of them do not count for the delay, because their branches are so long that a partition or an attack "+
 			"must have caused them: the longest has %d blocks, up to height %d. No depth is safe during a partition",

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
@@ -69,8 +70,8 @@ func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
 		delay := testfile.Float(t, row["lambda_Delta"]) * float64(chain.Main().Spacing)
 		got := cmdtest.Decode[risk](t, runRisk(t, row["k"], "--network", "main",
 			"--adversary", row["alpha"], "--delay", fmt.Sprintf("%.9fs", delay), "--json"))
-		if got.InAdvance != round(testfile.Float(t, row["lower"]), boundDigits) ||
-			got.Bound != round(testfile.Float(t, row["upper"]), boundDigits) {
+		if got.InAdvance != valuetext.Round(testfile.Float(t, row["lower"]), boundDigits) ||
+			got.Bound != valuetext.Round(testfile.Float(t, row["upper"]), boundDigits) {
 			t.Errorf("%+v, want %v", got.Odds, row)
 		}
 		if safe := got.Depth >= *got.Wait[0].Safe; safe != (testfile.Float(t, row["upper"]) < WantedRisk) {

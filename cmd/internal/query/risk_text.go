@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
 )
@@ -12,7 +13,7 @@ import (
 const UsualShare = verdict.UsualShare
 
 // UsualAttacker names the attacker of a risk, unless the user has specified another.
-var UsualAttacker = "an attacker with " + FormatChance(UsualShare) + " of the mining"
+var UsualAttacker = "an attacker with " + valuetext.FormatChance(UsualShare) + " of the mining"
 
 // PlainAttack states the assumption of every risk that a command other than `cairn risk` shows. It follows such a
 // risk, unless the command's help has RiskHelp.
@@ -56,7 +57,7 @@ var RiskNote = "risk: the probability that " + UsualAttacker + " ever undoes it,
 // RiskHelp is a paragraph for the help of commands that users run often. These commands omit RiskNote from their
 // output.
 var RiskHelp = fmt.Sprintf("The risk is the probability that an attacker with %s of the work ever undoes a payment,\n%s.",
-	FormatChance(UsualShare), PlainAttack)
+	valuetext.FormatChance(UsualShare), PlainAttack)
 
 // PayAgainHelp is for the help of commands that can call a payment ruled out. It repeats none of the checks, because a
 // user who follows only some of them can pay twice.

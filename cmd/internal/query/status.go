@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -35,8 +36,8 @@ func StatusCommand() *cobra.Command {
 func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	var t cmdutil.Table
 	addChainRows(out, &t, s)
-	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected")))
-	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
+	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, valuetext.Unless(s.Active, ", disconnected")))
+	t.Row("mempool", fmt.Sprintf("%s, %d bytes", english.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
 	AddMiningRows(env, &t, &s.Mining, s.Stratum)
 	addOperatorRows(out, &t, s)
 	addAddressRows(env, &t)
@@ -58,7 +59,7 @@ func AddProblemRows(env *cmdutil.Env, t *cmdutil.Table, s *rpc.Status) {
 func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 	t.Row("network", s.Network)
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
-	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.AbbreviateFor(out, s.Tip.String()), cmdutil.FormatTime(s.Time)))
+	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.AbbreviateFor(out, s.Tip.String()), valuetext.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
 		rule := fmt.Sprintf("%d of these validators must vote: %s", f.Quorum, english.List(f.Validators))
 		if len(f.Validators) == 1 {
@@ -76,7 +77,8 @@ func addOperatorRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 	if len(s.Listen) > 0 { // each address ends with the whole id
 		id = cmdutil.AbbreviateFor(out, id)
 	}
-	t.Row("node", fmt.Sprintf("%s, version %s, up %s", id, rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
+	t.Row("node", fmt.Sprintf("%s, version %s, up %s", id, rpc.Clean(s.Version),
+		valuetext.FormatDuration(time.Duration(s.Uptime)*time.Second)))
 	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
 		t.Row("indexes",
 			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
@@ -109,7 +111,7 @@ func syncWords(s *rpc.Status) string {
 		return ", " + s.Sync.String()
 	}
 	return fmt.Sprintf(", %v, %.0f blocks/s, %.0f transactions/s, %s left",
-		s.Sync, s.Sync.Blocks, s.Sync.Txs, cmdutil.FormatDuration(time.Duration(*s.Sync.Left)*time.Second))
+		s.Sync, s.Sync.Blocks, s.Sync.Txs, valuetext.FormatDuration(time.Duration(*s.Sync.Left)*time.Second))
 }
 
 // sayDueFrom is the smallest number of blocks for which `cairn status` mentions that their indexes are not on disk
@@ -140,7 +142,7 @@ func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, mine
 // addFoundRows adds the blocks of the built-in miner. It also counts those of other sources, so that the rows add up to
 // those of addOwnBlockRows.
 func addFoundRows(t *cmdutil.Table, m *rpc.MiningStatus) {
-	found := cmdutil.Plural(int(m.Found), "block", "blocks")
+	found := english.Plural(int(m.Found), "block", "blocks")
 	if m.ExpectedBlocks > 0 || m.Found == 0 { // blocks without an expectation mean that the node does not report it
 		found += fmt.Sprintf(" (%.1f with average luck)", m.ExpectedBlocks)
 	}
@@ -149,7 +151,7 @@ func addFoundRows(t *cmdutil.Table, m *rpc.MiningStatus) {
 		t.Row("", fmt.Sprintf("plus %d from other sources, such as Stratum or `mine generate`", all-m.Found))
 	}
 	if m.Dropped > 0 {
-		t.Row("dropped", cmdutil.Plural(int(m.Dropped), "more block", "more blocks")+", found too late or rejected")
+		t.Row("dropped", english.Plural(int(m.Dropped), "more block", "more blocks")+", found too late or rejected")
 	}
 }
 
@@ -158,18 +160,18 @@ func addOwnBlockRows(t *cmdutil.Table, own *rpc.OwnBlocks) {
 		return
 	}
 	t.Row("rewards", fmt.Sprintf("%s CRN since the start: %s on the chain, %d stale",
-		own.Rewards.Text(), cmdutil.Plural(int(own.OnChain), "block", "blocks"), own.Stale))
+		own.Rewards.Text(), english.Plural(int(own.OnChain), "block", "blocks"), own.Stale))
 	if own.Window > 1 {
 		t.Row("share", fmt.Sprintf("%d of the last %d blocks, %.0f %%", own.Recent, own.Window, 100*float64(own.Recent)/float64(own.Window)))
 	}
 }
 
 func addStratumRows(t *cmdutil.Table, s *rpc.StratumStatus) {
-	t.Row("stratum", fmt.Sprintf("%s, %s, %s, %s%s; shares: %s", s.Listen, cmdutil.Plural(s.Connections, "connection", "connections"),
-		cmdutil.FormatHashRate(s.Hashrate), foundWords(s.Found, s.Lost, "lost"), expectedWords(s.Expected), shareWords(s.Shares)))
+	t.Row("stratum", fmt.Sprintf("%s, %s, %s, %s%s; shares: %s", s.Listen, english.Plural(s.Connections, "connection", "connections"),
+		valuetext.FormatHashRate(s.Hashrate), foundWords(s.Found, s.Lost, "lost"), expectedWords(s.Expected), shareWords(s.Shares)))
 	for _, w := range busiest(s.Workers) {
-		t.Row("", fmt.Sprintf("%s, %s, %s, %s; shares: %s", rpc.Clean(w.Name), cmdutil.Plural(w.Connections, "connection", "connections"),
-			cmdutil.FormatHashRate(w.Hashrate), foundWords(w.Found, w.Lost, "dropped"), shareWords(w.Shares)))
+		t.Row("", fmt.Sprintf("%s, %s, %s, %s; shares: %s", rpc.Clean(w.Name), english.Plural(w.Connections, "connection", "connections"),
+			valuetext.FormatHashRate(w.Hashrate), foundWords(w.Found, w.Lost, "dropped"), shareWords(w.Shares)))
 	}
 }
 
@@ -198,7 +200,7 @@ func shareWords(s rpc.Shares) string {
 // foundWords describes the blocks of external miners. The server's lost blocks include stale ones, but a worker's do
 // not, so the caller names their fate.
 func foundWords(found, lost uint64, fate string) string {
-	words := cmdutil.Plural(int(found), "block", "blocks") + " found"
+	words := english.Plural(int(found), "block", "blocks") + " found"
 	if lost > 0 {
 		words += fmt.Sprintf(", %d %s", lost, fate)
 	}
@@ -210,7 +212,7 @@ func expectedWords(seconds float64) string {
 	if seconds == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", one in %s expected", cmdutil.FormatSeconds(seconds))
+	return fmt.Sprintf(", one in %s expected", valuetext.FormatSeconds(seconds))
 }
 
 // DescribeAutomaticBlocks describes the values of --automine and --block-time. It returns "" if both are 0.
@@ -246,9 +248,9 @@ func miningWords(m *rpc.MiningStatus) string {
 	case !m.On:
 		return "off"
 	}
-	s := fmt.Sprintf("on, %s with %s", cmdutil.FormatHashRate(m.Hashrate), cmdutil.Plural(m.Threads, "thread", "threads"))
+	s := fmt.Sprintf("on, %s with %s", valuetext.FormatHashRate(m.Hashrate), english.Plural(m.Threads, "thread", "threads"))
 	if m.Limit > 0 {
-		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
+		s += ", at most " + valuetext.FormatHashRate(m.Limit)
 	}
 	if m.Why != "" && m.Why != m.Refused {
 		s += "; paused: " + rpc.Clean(m.Why)
@@ -260,7 +262,7 @@ func reorgWords(r *rpc.Reorgs) string {
 	if r.Count == 0 {
 		return "none since the start"
 	}
-	return fmt.Sprintf("%d since the start, the deepest undid %s", r.Count, cmdutil.Plural(r.Deepest, "block", "blocks"))
+	return fmt.Sprintf("%d since the start, the deepest undid %s", r.Count, english.Plural(r.Deepest, "block", "blocks"))
 }
 
 // TipsCommand returns the command `cairn tips`.
@@ -280,7 +282,7 @@ func sayTips(out io.Writer, tips []rpc.Tip) {
 	now := time.Now()
 	zone := time.FixedZone(now.Zone())
 	var l cmdutil.List
-	l.Row("HEIGHT", "STATUS", "BRANCH", "WORK", cmdutil.LocalTime("TIME", now), "BLOCK")
+	l.Row("HEIGHT", "STATUS", "BRANCH", "WORK", valuetext.LocalTime("TIME", now), "BLOCK")
 	for _, tip := range tips {
 		at := time.Unix(int64(tip.Time), 0).In(zone)
 		l.Row(tip.Height, tip.Status, tip.Branch, workWords(tip.Work), at.Format(time.Stamp), tip.Hash)

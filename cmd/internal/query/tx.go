@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
 	"cairn/rpc"
@@ -165,7 +166,8 @@ func (v *txView) details(out io.Writer) (t cmdutil.Table) {
 	}
 	t.Row("block", place)
 	if tx.Fee != nil {
-		t.Row("fee", fmt.Sprintf("%s CRN for %d bytes, %d grains per 1000 bytes", tx.Fee.Text(), tx.Size, PerKilobyte(*tx.Fee, tx.Size)))
+		t.Row("fee", fmt.Sprintf("%s CRN for %d bytes, %d grains per 1000 bytes",
+			tx.Fee.Text(), tx.Size, valuetext.PerKilobyte(*tx.Fee, tx.Size)))
 	}
 	if memo := (subject{tx: tx}).memo(); memo != "" {
 		t.Row("memo", memo)

@@ -11,6 +11,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -20,7 +22,7 @@ var addressPattern = regexp.MustCompile(`(?i)^[a-z]+1q`)
 
 // isRecipient reports whether an argument of `cairn wait` is an address or a payment request.
 func isRecipient(arg string) bool {
-	arg = cmdutil.Sanitize(arg)
+	arg = valuetext.Sanitize(arg)
 	return invoice.IsURI(arg) || addressPattern.MatchString(arg)
 }
 
@@ -77,7 +79,7 @@ func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read fun
 	r := &a.result
 	r.WaitResult = end
 	r.NextCommand = o.commandLine(env, cmdutil.ShellQuote(cmp.Or(r.Name, r.Address))+
-		cmdutil.Unless(r.Amount == 0, " "+r.Amount.Text())+cmdutil.Unless(!o.payments, " --payments"))
+		valuetext.Unless(r.Amount == 0, " "+r.Amount.Text())+valuetext.Unless(!o.payments, " --payments"))
 	r.Outcome = r.Result
 	if r.Result == unseen {
 		r.Outcome = pending
@@ -97,7 +99,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 		return r, err
 	}
 	// A restored or copied wallet may mine to the address of a request, which it does not know to be handed out.
-	o.payments = o.payments || invoice.IsURI(cmdutil.Sanitize(args[0]))
+	o.payments = o.payments || invoice.IsURI(valuetext.Sanitize(args[0]))
 	if o.payments {
 		r.payee = singleAddress(r.Address)
 	}
@@ -254,11 +256,11 @@ const fewPayments = 10
 
 func (a *addressWaiter) show(what string, newestFirst []rpc.Account) {
 	if n := len(newestFirst) - fewPayments; n > 0 {
-		a.waiter.Note(fmt.Sprintf("%s: %s, and then", what, cmdutil.Plural(n, "earlier payment", "earlier payments")))
+		a.waiter.Note(fmt.Sprintf("%s: %s, and then", what, english.Plural(n, "earlier payment", "earlier payments")))
 		newestFirst = newestFirst[:fewPayments]
 	}
 	for _, p := range slices.Backward(newestFirst) {
-		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, gain(p).Text(), p.Tx, cmdutil.Unless(!isReward(p), " (mining reward)")))
+		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, gain(p).Text(), p.Tx, valuetext.Unless(!isReward(p), " (mining reward)")))
 	}
 }
 
@@ -278,7 +280,7 @@ func (r *addressResult) describeShortfall() string {
 }
 
 func (r *addressResult) print(out io.Writer) {
-	sum := fmt.Sprintf("%v CRN in %s", r.Total.Text(), cmdutil.Plural(len(r.Payments), "payment", "payments"))
+	sum := fmt.Sprintf("%v CRN in %s", r.Total.Text(), english.Plural(len(r.Payments), "payment", "payments"))
 	switch {
 	case r.Result == Agreed:
 		r.received = "received " + sum

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -86,19 +88,19 @@ func (w *WaitResult) voteNote() string {
 		return ""
 	}
 	return fmt.Sprintf("validators vote on a block only once it is %d deep, so it needs %s",
-		w.voteDepth, cmdutil.Plural(int(w.voteDepth-*w.Depth), "more block", "more blocks"))
+		w.voteDepth, english.Plural(int(w.voteDepth-*w.Depth), "more block", "more blocks"))
 }
 
 func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case Agreed:
-		fmt.Fprintf(out, "final at depth %s %s\n", cmdutil.FormatDepth(w.Depth), after)
+		fmt.Fprintf(out, "final at depth %s %s\n", valuetext.FormatDepth(w.Depth), after)
 	case ruledOut:
 		fmt.Fprintf(out, "ruled out by a final block %s\n", after)
 	case halted:
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
-		fmt.Fprintf(out, "not final yet: %s %s, at depth %s on this node\n", over, after, cmdutil.FormatDepth(w.Depth))
+		fmt.Fprintf(out, "not final yet: %s %s, at depth %s on this node\n", over, after, valuetext.FormatDepth(w.Depth))
 	}
 	w.printPlace(out)
 	if w.Result == pending {

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -164,7 +165,7 @@ func (p listPlace) isInList() bool { return p.of > 1 }
 
 // prefix returns the words that precede a text about the id, or "" if there is only one id.
 func (p listPlace) prefix() string {
-	return cmdutil.Unless(!p.isInList(), fmt.Sprintf("id %d of %d: ", p.number, p.of))
+	return valuetext.Unless(!p.isInList(), fmt.Sprintf("id %d of %d: ", p.number, p.of))
 }
 
 // printPlace names the id that the result is about, if there are several.

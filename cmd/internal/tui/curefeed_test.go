@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/lab"
 	"cairn/rpc"
@@ -90,7 +91,7 @@ func TestCureFeedWaitsOnlyForNewCause(t *testing.T) {
 
 func TestCureFeedGivesSlowLabMoreTimeInBackground(t *testing.T) {
 	needsThreeSeconds := func(_ *rpc.Stall, timeout time.Duration) string {
-		return cmdutil.Unless(timeout < 3*time.Second, "heal")
+		return valuetext.Unless(timeout < 3*time.Second, "heal")
 	}
 	synctest.Test(t, func(t *testing.T) {
 		var f cureFeed

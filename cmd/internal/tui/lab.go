@@ -12,7 +12,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/verdict"
+	"cairn/internal/english"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -193,9 +195,9 @@ func labNode(n *labview.Node) sceneNode {
 		s.Note = n.Notes(n.Problem())
 		return s
 	}
-	notes := []string{cmdutil.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found)}
+	notes := []string{valuetext.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found)}
 	if n.Away == "" { // behind a cut, connections stay open until they time out
-		notes = append(notes, cmdutil.Plural(n.Peers, "peer", "peers"))
+		notes = append(notes, english.Plural(n.Peers, "peer", "peers"))
 	}
 	if n.FinalHeight != nil {
 		notes = slices.Insert(notes, 0, fmt.Sprintf("final %d", *n.FinalHeight))
@@ -204,7 +206,7 @@ func labNode(n *labview.Node) sceneNode {
 		notes = slices.Insert(notes, 0, faults)
 	}
 	if n.Reorgs.Count > 0 {
-		notes = append(notes, fmt.Sprintf("%s (deepest %d)", cmdutil.Plural(n.Reorgs.Count, "reorg", "reorgs"), n.Reorgs.Deepest))
+		notes = append(notes, fmt.Sprintf("%s (deepest %d)", english.Plural(n.Reorgs.Count, "reorg", "reorgs"), n.Reorgs.Deepest))
 	}
 	s.Note = strings.Join(notes, ", ")
 	return s
@@ -224,7 +226,7 @@ func (l *labSource) addNetwork(s *scene, network *lab.Network) {
 		if side < 0 || len(g.Tips) == 0 {
 			continue
 		}
-		note := fmt.Sprintf("guest of %s, %s, %d found", g.Via, cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found)
+		note := fmt.Sprintf("guest of %s, %s, %d found", g.Via, valuetext.FormatHashRate(uint64(g.HashRate)), g.Found)
 		n := sceneNode{Key: g.Name, Name: g.Name, Note: note, Via: g.Via, client: s.Nodes[via].client}
 		n.Tip = l.timeline.addBlock(g.Tips[len(g.Tips)-1])
 		l.timeline.setTip(n.Key, s.At, n.Tip)

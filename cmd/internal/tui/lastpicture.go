@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/verdict"
 )
 
@@ -63,7 +63,7 @@ func (s *screen) resultLines() (lines []string) {
 	if c.isRuledOut() { // the command's error follows
 		return lines
 	}
-	reached := c.Reached() + cmdutil.Unless(!c.Alone, " only")
+	reached := c.Reached() + valuetext.Unless(!c.Alone, " only")
 	result := "Confirmed: " + reached + "."
 	if !c.IsProven() {
 		result = capitalise(reached) + ", as asked."

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/rpc"
 )
@@ -29,7 +30,7 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: "/ip4/127.0.0.1/tcp/3/p2p/" + a.Peers[1].Peer}})
 	tx := cmdtest.ID("tx").String()
 	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", cmdutil.Offline,
-		"\n"+cmdutil.ShortPeer(a.Peers[2].Peer), "\n"+cmdutil.ShortPeer(a.Peers[3].Peer))
+		"\n"+valuetext.ShortPeer(a.Peers[2].Peer), "\n"+valuetext.ShortPeer(a.Peers[3].Peer))
 	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "node1 2 (this node), node2 2, node3 0, …")
 	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: cmdutil.NamesOf(&a)}
 	var line strings.Builder
@@ -57,7 +58,7 @@ func TestPeersAreSortedByNameInNaturalOrder(t *testing.T) {
 	for _, o := range cmdutil.PeersByName(&a) {
 		got = append(got, names.Label(o.Peer))
 	}
-	want := []string{"alice", "node1", "node2", "node10", cmdutil.ShortPeer(a.Peers[1].Peer), cmdutil.ShortPeer(a.Peers[4].Peer)}
+	want := []string{"alice", "node1", "node2", "node10", valuetext.ShortPeer(a.Peers[1].Peer), valuetext.ShortPeer(a.Peers[4].Peer)}
 	if !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}

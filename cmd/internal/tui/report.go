@@ -14,8 +14,10 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -146,13 +148,13 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 		Nodes: nodeTips(a), Txs: []watched{}, Missing: query.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
 		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a), whyUnknown: s.whyUnknown(),
 	}
-	c.networkNews = cmdutil.Unless(c.Network == r.last.Network, "on network "+c.Network)
+	c.networkNews = valuetext.Unless(c.Network == r.last.Network, "on network "+c.Network)
 	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
 	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
 		c.stallNews = query.LocalStallNote(r.source.env, c.Stall)
 	}
 	c.killed = s.Killed
-	c.killedNews = cmdutil.Unless(c.killed == r.last.killed, c.killed)
+	c.killedNews = valuetext.Unless(c.killed == r.last.killed, c.killed)
 	if s.Busy && s.Traffic != nil {
 		c.summary = summary(s.Traffic)
 	}
@@ -188,7 +190,7 @@ func (r *reporter) addTxs(c *change, s *scene) {
 		if tx.Tx != nil {
 			w.Transfer, w.PeerTransfer = cmp.Or(tx.Tx.NamedTransfer, tx.Tx.Transfer), tx.Tx.PeerTransfer
 			w.TracedTransfer = tx.Tx.TracedTransfer
-			w.title = cmdutil.Unless(reported[tx.ID], tx.title())
+			w.title = valuetext.Unless(reported[tx.ID], tx.title())
 		}
 		c.Txs = append(c.Txs, w)
 		if r.isLastReport(&tx, v) {
@@ -240,7 +242,7 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 	cmdutil.WrapNote(out, indent+"  ", c.killedNews)
 	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
 	if c.Undone > 0 {
-		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
+		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, english.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
 	for _, id := range c.Unknown {
 		fmt.Fprintf(out, "%s  tx %s  %s\n", indent, abbreviate(id.String()), c.whyUnknown)
@@ -255,13 +257,13 @@ func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames, a
 	risk := ""
 	if w.Risk != nil && w.Verdict.Outcome != verdict.Final {
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
-			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
+			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), valuetext.FormatChance(query.UsualShare))
 	}
 	outcome := w.claim.Name()
 	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
 	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, abbreviate(w.ID.String()), outcome, strings.Join(depths, ", "), risk)
-	already := cmdutil.Unless(!w.Already, "already "+outcome+" at the start")
-	alone := cmdutil.Unless(!w.Verdict.Alone, outcome+" on this node only")
+	already := valuetext.Unless(!w.Already, "already "+outcome+" at the start")
+	alone := valuetext.Unless(!w.Verdict.Alone, outcome+" on this node only")
 	for _, more := range []string{w.title, abbreviate(w.Reason), w.claim.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}

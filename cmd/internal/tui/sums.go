@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -134,7 +134,7 @@ func sumCells(rows []walletRow, side int, detail sumDetail) (cells []string) {
 	for _, r := range rows {
 		t := termsOf(r.sides[side].Sum)
 		if detail == onlyPayments {
-			t.fee, t.mined = "", cmdutil.Unless(t.fee+t.mined == "", "…")
+			t.fee, t.mined = "", valuetext.Unless(t.fee+t.mined == "", "…")
 		}
 		payments, fees = append(payments, strongStyle.paint(warnStyle.paint(t.payment))), append(fees, t.fee)
 		mined, totals = append(mined, t.mined), append(totals, t.total)

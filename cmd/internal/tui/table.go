@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
 )
@@ -146,7 +146,7 @@ func (s *scene) paymentsHeading(rows int) string {
 		return heading("PAYMENTS", false)
 	}
 	isFull := s.Traffic != nil && len(s.Txs) >= maxShown
-	return heading("PAYMENTS", false) + fmt.Sprintf(" %d of %d", rows, len(s.Txs)) + cmdutil.Unless(!isFull, "+")
+	return heading("PAYMENTS", false) + fmt.Sprintf(" %d of %d", rows, len(s.Txs)) + valuetext.Unless(!isFull, "+")
 }
 
 // paymentLines returns the table of payments, with a bar for the depth on each node.
@@ -236,7 +236,7 @@ func (tx *sceneTx) verdictCell(narrow bool) string {
 	case v.Risk == nil:
 		marks, tone = append(marks, "risk "+query.UnknownRisk), warnStyle
 	}
-	return tone.paint(cmdutil.Unless(narrow, symbol) + strings.Join(append([]string{v.Outcome}, marks...), ", "))
+	return tone.paint(valuetext.Unless(narrow, symbol) + strings.Join(append([]string{v.Outcome}, marks...), ", "))
 }
 
 // hasLeftMempool reports whether the viewpoint neither keeps the payment waiting, nor has it or a rival in a block.
@@ -246,7 +246,7 @@ func (tx *sceneTx) hasLeftMempool() bool {
 
 // verdictWidth always leaves room for a verdict without marks, so that the columns do not move at a confirmation.
 func (s *scene) verdictWidth(narrow bool) int {
-	width := columns(cmdutil.Unless(narrow, "✓ ") + verdict.Confirmed)
+	width := columns(valuetext.Unless(narrow, "✓ ") + verdict.Confirmed)
 	for i := range s.Txs {
 		width = max(width, columns(s.Txs[i].verdictCell(narrow)))
 	}
@@ -272,13 +272,13 @@ func (s *screen) nodeLines(width int) []string {
 		n := &s.now.Nodes[i]
 		at, id := "?", "?"
 		if n.Tip != nil {
-			at, id = fmt.Sprint(n.Tip.Height), cmdutil.Short(n.Tip.ID)
+			at, id = fmt.Sprint(n.Tip.Height), valuetext.Short(n.Tip.ID)
 		}
 		position, tone := s.now.position(n)
 		line := pointer(i == s.node && (s.lab != nil || s.focus == nodesPanel)) + left(n.Name, name) + right(at, height) + "  " +
 			left(id, tip) + " " + tone.paint(left(position, word))
 		room := width - columns(line)
-		note := cmp.Or(fitting(n.Note, room), cmdutil.Unless(columns(n.Agent) > room, n.Agent))
+		note := cmp.Or(fitting(n.Note, room), valuetext.Unless(columns(n.Agent) > room, n.Agent))
 		lines = append(lines, line+faintStyle.paint(note))
 	}
 	return lines

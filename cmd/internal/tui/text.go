@@ -9,6 +9,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 )
 
 // style is the meaning of a text on the screen, such as good or bad. It determines the text's colour. The colours come
@@ -156,7 +157,7 @@ func firstSentences(text string, width int) string {
 }
 
 // withFullStop ends a sentence, unless it is empty.
-func withFullStop(text string) string { return cmdutil.Unless(text == "", text+".") }
+func withFullStop(text string) string { return valuetext.Unless(text == "", text+".") }
 
 // brief formats a duration in its largest unit, without decimal places.
 func brief(d time.Duration) string {

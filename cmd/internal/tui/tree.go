@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
 
@@ -346,7 +346,7 @@ func (s *scene) branchLabel(b *branch, width int) string {
 		return warnStyle.paint(fitting("abandoned, fork after "+formatHeight(b.Root.Height), width))
 	}
 	if len(b.Nodes) == 0 {
-		return b.tone(0).paint(cmp.Or(cmdutil.Unless(b.Status != invalid, invalid), "abandoned"))
+		return b.tone(0).paint(cmp.Or(valuetext.Unless(b.Status != invalid, invalid), "abandoned"))
 	}
 	current, behind, unheard := s.nodesOn(b)
 	var words []string

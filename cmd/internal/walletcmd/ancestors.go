@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/node/mempool"
 	"cairn/rpc"
 )
@@ -169,5 +170,5 @@ func (b backlog) fitsBlock(parents []chain.Hash, size int) bool {
 
 // formatAncestorFee returns the words that follow a fee if it includes an amount for ancestors, or else "".
 func formatAncestorFee(fee rpc.Amount) string {
-	return cmdutil.Unless(fee == 0, ", including "+fee.Text()+" for its waiting ancestors")
+	return valuetext.Unless(fee == 0, ", including "+fee.Text()+" for its waiting ancestors")
 }

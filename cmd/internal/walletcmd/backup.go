@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/advice"
 	"cairn/wallet"
 )
@@ -61,7 +62,7 @@ func adviseOnRestoreFile(env *cmdutil.Env, file string) error {
 	w, err := wallet.Open(file)
 	if err != nil {
 		return cmdutil.Usagef("unexpected argument %q: it is not a wallet; if it contains the words, run "+
-			"`cairn wallet restore --mnemonic-file %s%s`", file, quoted, cmdutil.Unless(!target.Exists(own), " --wallet restored.json"))
+			"`cairn wallet restore --mnemonic-file %s%s`", file, quoted, valuetext.Unless(!target.Exists(own), " --wallet restored.json"))
 	}
 	flags, place := "--wallet "+quoted, "copy it to "+advice.Quote(own)
 	switch p, err := env.Target().Params(); {

@@ -10,7 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
 	"cairn/rpc"
@@ -287,7 +287,7 @@ func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) 
 	return &replacementResult{
 		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(txstate.Fee(r.Tx)),
 		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
-		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun, AncestorFee: rpc.Amount(r.AncestorFee),
+		FeeRate: valuetext.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun, AncestorFee: rpc.Amount(r.AncestorFee),
 		toSelf: s.paidToSelf(r),
 	}
 }

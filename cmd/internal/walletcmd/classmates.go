@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -111,7 +112,7 @@ func quote(text string) string { return `"` + strings.ReplaceAll(rpc.Clean(text)
 func describeClassmate(n *rpc.Classmate) string {
 	switch word, _ := classmate.CutPrefix(n.Payee); {
 	case n.IsCalled(word):
-		return fmt.Sprintf("%s (node %s)", n.Payee, cmdutil.ShortPeer(n.ID))
+		return fmt.Sprintf("%s (node %s)", n.Payee, valuetext.ShortPeer(n.ID))
 	case n.Name == "":
 		return n.Payee
 	}

@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/node/mempool"
 	"cairn/rpc"
@@ -386,7 +387,7 @@ func (f *forker) checkBranches(txs []*chain.Tx, fork, loser, winner chain.Hash) 
 			want := f.depthIn(f.replayTo(tips[i], 0), got.ID)
 			isExcused := depth == nil && isBeyond && want < 1
 			if !isExcused && (depth == nil || *depth != want) {
-				f.Fatalf("%s has depth %s at tip %d, want %d", got.ID.Short(), cmdutil.FormatDepth(depth), i, want)
+				f.Fatalf("%s has depth %s at tip %d, want %d", got.ID.Short(), valuetext.FormatDepth(depth), i, want)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -83,5 +84,5 @@ func describePayers(tx *rpc.Tx) string {
 		return english.List(names)
 	}
 	others := len(addresses) - 1
-	return addresses[0] + cmdutil.Unless(others == 0, fmt.Sprintf(" +%d more", others))
+	return addresses[0] + valuetext.Unless(others == 0, fmt.Sprintf(" +%d more", others))
 }

@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/internal/english"
 )
@@ -40,7 +41,7 @@ func sayHistory(out io.Writer, entries []*historyEntry) {
 	l.Print(out)
 }
 
-func (e *historyEntry) date() string { return cmdutil.LocalTime(time.DateOnly, time.Unix(e.Time, 0)) }
+func (e *historyEntry) date() string { return valuetext.LocalTime(time.DateOnly, time.Unix(e.Time, 0)) }
 
 // what returns a text such as "to ben", "from ann" or "mined, 7 blocks".
 func (e *historyEntry) what() string {
@@ -142,6 +143,6 @@ func (e *historyEntry) addNotes(out io.Writer, l *cmdutil.List) {
 	if e.isPart {
 		l.Note("  ", fmt.Sprintf("at least this much: the sum has only the newest %d of these rewards", e.rewards+1))
 	}
-	l.Note("  ", cmdutil.Unless(e.Dead, e.Note))
+	l.Note("  ", valuetext.Unless(e.Dead, e.Note))
 	l.Note("  ", e.advice)
 }

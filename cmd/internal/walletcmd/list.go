@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/english"
 	"cairn/wallet"
 )
 
@@ -85,7 +86,7 @@ func sayWallets(env *cmdutil.Env, out io.Writer, dir string, list, here []wallet
 		if w.Error != "" {
 			keys = w.Error
 		}
-		t.Row(w.Wallet, w.Network, cmdutil.Plural(int(w.Addresses), "address", "addresses"), keys)
+		t.Row(w.Wallet, w.Network, english.Plural(int(w.Addresses), "address", "addresses"), keys)
 	}
 	t.Print(out, "")
 }

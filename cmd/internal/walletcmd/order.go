@@ -4,6 +4,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/valuetext"
 	"cairn/wallet/classmate"
 )
 
@@ -36,7 +37,7 @@ func (o *sendOptions) readOrder(s *spender, args []string) (order paymentOrder, 
 	if order.Request, err = invoice.FromArgs(args); err != nil {
 		return order, err
 	}
-	if _, err := s.Params.ParseAddress(order.Address); err != nil && !invoice.IsURI(cmdutil.Sanitize(args[0])) {
+	if _, err := s.Params.ParseAddress(order.Address); err != nil && !invoice.IsURI(valuetext.Sanitize(args[0])) {
 		if err := o.resolveName(s, &order); err != nil {
 			return order, err
 		}

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet"
 	"cairn/wallet/classmate"
@@ -34,7 +35,7 @@ func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
 		return nil
 	}
 	others := localnode.List().Where(isInClass).Where(localnode.Node.IsRunning)
-	word, isPeer := classmate.CutPrefix(cmdutil.Sanitize(payee))
+	word, isPeer := classmate.CutPrefix(valuetext.Sanitize(payee))
 	knowing := others.Where(func(n localnode.Node) bool { return hasClassmate(env.Context(), n, word) })
 	switch {
 	case len(knowing) > 0 && !isPeer && !env.Target().Nodes().HasPayee(word):

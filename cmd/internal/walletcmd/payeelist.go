@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -85,7 +86,7 @@ type listReader struct {
 
 // readPair returns the payee and the output for a result of splitPairs. The first pair has the number 1.
 func (r listReader) readPair(number int, pair []string) (payee, chain.Output, error) {
-	word := cmdutil.Sanitize(pair[0])
+	word := valuetext.Sanitize(pair[0])
 	switch {
 	case invoice.IsURI(word):
 		return payee{}, chain.Output{}, fmt.Errorf("%.80q is a payment request: pay it separately, or give its address", word)

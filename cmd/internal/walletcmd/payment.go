@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -134,7 +135,7 @@ func (p *payment) recipient() (name, address string) {
 
 // requestText returns the label and the message of the payment request, or "" if there are none.
 func (p *payment) requestText() string {
-	return p.Label + cmdutil.Unless(p.Label == "" || p.Message == "", ": ") + p.Message
+	return p.Label + valuetext.Unless(p.Label == "" || p.Message == "", ": ") + p.Message
 }
 
 // confirmationPrompt gives the address a line of its own, because the user must check it.
@@ -148,7 +149,7 @@ func (p *payment) confirmationPrompt() string {
 		to = fmt.Sprintf("%s in %d payments", to, n)
 	}
 	question := fmt.Sprintf("Send %s to %s, fee %s%s?", inCRN(p.Amount), to, inCRN(p.Fee), formatAncestorFee(p.AncestorFee))
-	return cmdutil.Unless(address == "", "address  "+address+"\n") + question
+	return valuetext.Unless(address == "", "address  "+address+"\n") + question
 }
 
 func (p *payment) printOutcome(out io.Writer) {
@@ -190,7 +191,7 @@ func (p *payment) print(out io.Writer) {
 	if p.dust.Coins > 0 {
 		fmt.Fprintf(out, "  not spent: %v\n", p.dust)
 	}
-	p.remainder.print(out, cmdutil.Unless(p.Name == "" || len(p.Peers) > 0, cmdutil.ShellQuote(p.Name)))
+	p.remainder.print(out, valuetext.Unless(p.Name == "" || len(p.Peers) > 0, cmdutil.ShellQuote(p.Name)))
 	if p.Incomplete != "" {
 		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}
@@ -201,7 +202,7 @@ func (p *payment) print(out io.Writer) {
 
 // addAmountRows adds the rows that say how much a recipient gets. Its name or its address may be empty.
 func addAmountRows(t *cmdutil.Table, amount, name, address string) {
-	t.Row("amount", amount+cmdutil.Unless(name == "", " to "+name))
+	t.Row("amount", amount+valuetext.Unless(name == "", " to "+name))
 	if address != "" {
 		t.Row("address", address)
 	}

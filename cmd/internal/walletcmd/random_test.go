@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -425,7 +426,7 @@ func (u *user) checkWait(list []historyEntry) {
 	r := u.run("wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json")
 	got := cmdtest.Decode[query.WaitResult](u.T, r)
 	if got.Depth == nil || *got.Depth != depth || (r.Code == cmdutil.ExitOK) != (depth >= 0) {
-		u.fault("wait", "exit code %d and depth %s for %s, want depth %d", r.Code, cmdutil.FormatDepth(got.Depth), e.ID.Short(), depth)
+		u.fault("wait", "exit code %d and depth %s for %s, want depth %d", r.Code, valuetext.FormatDepth(got.Depth), e.ID.Short(), depth)
 	}
 	if got.State != e.Fate && e.Fate != "canceled" && *program == "" { // only the wallet can recognise a cancellation
 		u.fault("wait's state", "%s is %s, but %s in the history", e.ID.Short(), got.State, e.Fate)

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/valuetext"
 	"cairn/internal/advice"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -125,7 +126,7 @@ func (r roster) describeRivals(found classmate.Class) string {
 	var list []string
 	for _, n := range found {
 		why := briefObstacle(n)
-		list = append(list, n.Payee+cmdutil.Unless(why == "", " ("+why+")"))
+		list = append(list, n.Payee+valuetext.Unless(why == "", " ("+why+")"))
 	}
 	return strings.Join(list, ", ")
 }

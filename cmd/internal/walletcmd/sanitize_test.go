@@ -6,6 +6,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/test/testfile"
 	"cairn/wallet"
 )
@@ -13,7 +14,7 @@ import (
 func TestSendAcceptsPastedValues(t *testing.T) {
 	tx := cmdtest.ID("tx").String()
 	for _, s := range []string{" " + tx + "\n", tx[:30] + "\r\n  " + tx[30:], "`" + tx + "`,", "\u200b\"" + tx + "\"", "(" + tx + ")"} {
-		if got := cmdutil.Sanitize(s); got != tx {
+		if got := valuetext.Sanitize(s); got != tx {
 			t.Errorf("%q reads as %q", s, got)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/valuetext"
 )
 
 // checkArgs checks the form of the arguments of `cairn send`: one payee, or a list. readList checks a list's pairs.
@@ -53,7 +54,7 @@ func cleanArgs(typed []string) (args []string) {
 		if bare := strings.Trim(word, "\"\r"); isAmount(bare) {
 			word = bare
 		}
-		if word == "" || cmdutil.Sanitize(word) != "" {
+		if word == "" || valuetext.Sanitize(word) != "" {
 			args = append(args, word)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -138,7 +139,7 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 	}
 	if len(s.Coins) == 0 {
 		advice := fundingAdvice(s.env, s.Wallet)
-		return fmt.Errorf("%w; the wallet is empty%s", err, cmdutil.Unless(advice == "", ": "+advice))
+		return fmt.Errorf("%w; the wallet is empty%s", err, valuetext.Unless(advice == "", ": "+advice))
 	}
 	var busy, coming rpc.Amount
 	for _, c := range s.Coins {

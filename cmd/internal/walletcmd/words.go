@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/wallet"
 )
 
@@ -105,6 +106,6 @@ func promptForWords(env *cmdutil.Env) (text string, _ error) {
 			return text, err
 		}
 		prompt = fmt.Sprintf("%s so far; enter the next words, or press Enter if these are all: ",
-			cmdutil.Plural(len(entered.words), "word", "words"))
+			english.Plural(len(entered.words), "word", "words"))
 	}
 }

@@ -1,4 +1,4 @@
-package cmdutil
+package valuetext
 
 import (
 	"cmp"
@@ -43,4 +43,12 @@ func roundDown(a rpc.Amount) rpc.Amount {
 		unit *= 10
 	}
 	return a / unit * unit
+}
+
+// PerKilobyte returns a fee rate in grains per 1000 bytes.
+func PerKilobyte(fee rpc.Amount, size int) uint64 {
+	if size < 1 {
+		return 0
+	}
+	return uint64(fee) * 1000 / uint64(size)
 }

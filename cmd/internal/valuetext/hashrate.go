@@ -1,4 +1,4 @@
-package nodecmd
+package valuetext
 
 import (
 	"fmt"
@@ -20,4 +20,16 @@ func ParseHashrate(s string) (float64, error) {
 		return 0, fmt.Errorf("%w %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", flagname.Wrong("hashrate"), s)
 	}
 	return rate, nil
+}
+
+// FormatHashRate formats a hash rate, which is given in hashes per second.
+func FormatHashRate(hashes uint64) string {
+	f, unit := float64(hashes), ""
+	for _, next := range []string{"k", "M", "G", "T"} {
+		if f < 999.5 { // %.3g would format 999.5 and more as 1e+03
+			break
+		}
+		f, unit = f/1000, next
+	}
+	return fmt.Sprintf("%.3g %sH/s", f, unit)
 }

@@ -1,10 +1,10 @@
-package cmdutil
+package valuetext
 
 import (
 	"fmt"
 	"time"
 
-	"cairn/internal/english"
+	"cairn/chain"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 )
@@ -19,21 +19,6 @@ func FormatDepth(d *int64) string {
 		return "?"
 	}
 	return fmt.Sprint(*d)
-}
-
-// Plural is [english.Plural].
-var Plural = english.Plural[int]
-
-// FormatHashRate formats a hash rate, which is given in hashes per second.
-func FormatHashRate(hashes uint64) string {
-	f, unit := float64(hashes), ""
-	for _, next := range []string{"k", "M", "G", "T"} {
-		if f < 999.5 { // %.3g would format 999.5 and more as 1e+03
-			break
-		}
-		f, unit = f/1000, next
-	}
-	return fmt.Sprintf("%.3g %sH/s", f, unit)
 }
 
 // FormatDuration formats a duration, for example as 3 min 20 s.
@@ -79,3 +64,7 @@ func FormatSeconds(seconds float64) string {
 	}
 	return FormatDuration(time.Duration(seconds * float64(time.Second)))
 }
+
+// Short returns an id as terminal.Abbreviate does, for texts that are the same in a pipe: the full screens, the fields
+// of --bytes, and the blocks of a simulation. The first digits of a block's id are always zeros.
+func Short(h chain.Hash) string { return "…" + h.Short() }
