@@ -14,6 +14,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
 	"cairn/wallet"
@@ -176,7 +177,7 @@ func canonical(value any, ignored []string) string {
 			parts = append(parts, canonical(element, ignored))
 		}
 	default:
-		return cmdutil.Abbreviate(fmt.Sprint(v))
+		return terminal.Abbreviate(fmt.Sprint(v))
 	}
 	slices.Sort(parts)
 	return "{" + strings.Join(parts, " ") + "}"

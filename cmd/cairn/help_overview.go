@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 )
 
 // A suggestion is a command line, and its purpose in a few words.
@@ -64,13 +64,13 @@ func examples(list []suggestion) string {
 
 func showOverview(root *cobra.Command) error {
 	out := root.OutOrStdout()
-	page := &cmdutil.OutputBuffer{Width: limitWidth(out, overviewWidth)}
-	cmdutil.Wrap(page, "", "Cairn is a proof-of-work blockchain. Mine, pay, and watch the nodes agree:")
+	page := &terminal.OutputBuffer{Width: limitWidth(out, overviewWidth)}
+	terminal.Wrap(page, "", "Cairn is a proof-of-work blockchain. Mine, pay, and watch the nodes agree:")
 	writeSuggestions(page, firstSteps...)
 	writeSuggestions(page, firstLab)
 	fmt.Fprintln(page)
 	for _, group := range root.Groups() {
-		cmdutil.Wrap(page, fmt.Sprintf("%-15s", group.Title), strings.Join(commandNames(root, group), ", "))
+		terminal.Wrap(page, fmt.Sprintf("%-15s", group.Title), strings.Join(commandNames(root, group), ", "))
 	}
 	writeSuggestions(page, furtherHelp...)
 	_, err := page.WriteTo(out)
@@ -81,7 +81,7 @@ func showOverview(root *cobra.Command) error {
 func writeSuggestions(w io.Writer, list ...suggestion) {
 	fmt.Fprintln(w)
 	for _, s := range list {
-		cmdutil.Wrap(w, fmt.Sprintf("  %-26s", s.command), s.purpose)
+		terminal.Wrap(w, fmt.Sprintf("  %-26s", s.command), s.purpose)
 	}
 }
 

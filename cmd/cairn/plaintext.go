@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 )
 
 var (
@@ -40,7 +40,7 @@ func writePlainText(w io.Writer, markdown, page string) {
 		default:
 			columns = nil
 			marker := listMarker.FindString(line)
-			cmdutil.Wrap(w, marker, plainInline(line[len(marker):], page))
+			terminal.Wrap(w, marker, plainInline(line[len(marker):], page))
 		}
 	}
 }
@@ -52,13 +52,13 @@ func tableCells(row string) []string {
 // writeTableRow writes the first cell on a line of its own, and the others below it, with their titles if there are
 // several.
 func writeTableRow(w io.Writer, columns, cells []string) {
-	cmdutil.Wrap(w, "  ", cells[0])
+	terminal.Wrap(w, "  ", cells[0])
 	for i := 1; i < min(len(cells), len(columns)); i++ {
 		prefix := "      "
 		if len(columns) > 2 {
 			prefix += columns[i] + ": "
 		}
-		cmdutil.Wrap(w, prefix, cells[i])
+		terminal.Wrap(w, prefix, cells[i])
 	}
 }
 

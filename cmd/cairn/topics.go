@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/hint"
+	"cairn/cmd/internal/terminal"
 	"cairn/docs"
 	"cairn/internal/spelling"
 	"cairn/lab/terms"
@@ -154,15 +155,15 @@ func (t topic) show(env *cmdutil.Env) error {
 		return err
 	}
 	return env.ShowPaged(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
-		page := &cmdutil.OutputBuffer{Width: limitWidth(w, topicWidth)}
+		page := &terminal.OutputBuffer{Width: limitWidth(w, topicWidth)}
 		writePlainText(page, text, t.page)
-		fmt.Fprint(cmdutil.Verbatim(w), page) // it contains code
+		fmt.Fprint(terminal.Verbatim(w), page) // it contains code
 		fmt.Fprintf(w, "\nThis text is from %s. The whole manual is in %s\n", t.page, manualFolder())
 	})
 }
 
 // limitWidth returns the width of the output, but at most limit, which also applies if the output is no terminal.
-func limitWidth(out io.Writer, limit int) int { return min(cmp.Or(cmdutil.Width(out), limit), limit) }
+func limitWidth(out io.Writer, limit int) int { return min(cmp.Or(terminal.Width(out), limit), limit) }
 
 func (t topic) markdown() (string, error) {
 	page, err := docs.Pages.ReadFile(t.page)

@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
 )
@@ -64,7 +65,7 @@ func TestWritePlainText(t *testing.T) {
 	const want = "Title\n-----\n\nBold `a*b`, here, there (see lab.md) and\n`cairn help verdicts`.\n\n" +
 		"- a list item that is too long for one line of sixty\n  columns, and is wrapped\n\n(Picture: A fork.)\n\n" +
 		"  `x | y`\n      b: 1\n      c: 2\n\n    # kept | as is\n"
-	b := cmdutil.OutputBuffer{Width: 60}
+	b := terminal.OutputBuffer{Width: 60}
 	writePlainText(&b, page, "this.md")
 	if b.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), want)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 )
 
 // thirdParty is the file THIRD-PARTY.txt, compressed with gzip. `make licences` writes it.
@@ -61,5 +62,5 @@ func showLicences(env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	return env.Show(map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = cmdutil.Verbatim(w).Write(text) })
+	return env.Show(map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = terminal.Verbatim(w).Write(text) })
 }

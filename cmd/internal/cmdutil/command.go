@@ -14,6 +14,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 )
 
 // NewRoot returns the root of a command tree. It has the flags that all commands share, and fills flags from the
@@ -55,16 +56,16 @@ func AddCommands(root *cobra.Command, commands ...*cobra.Command) {
 func Execute(root *cobra.Command, args []string, hint func(*Env) string) int {
 	ctx := endOnSignal()
 	brokenPipe := survivePipes()
-	out := newPrinter(ctx)
-	defer out.flush()
-	root.SetOut(out.resultWriter(os.Stdout))
-	root.SetErr(out.messageWriter(os.Stderr))
+	out := terminal.NewPrinter(ctx)
+	defer out.Flush()
+	root.SetOut(out.ResultWriter(os.Stdout))
+	root.SetErr(out.MessageWriter(os.Stderr))
 	cmd, err := RunLine(ctx, root, args)
 	// Keep an error that says that a payment may have been sent.
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.Is(err, errUnknown) {
 		err = Unknown(errors.New("interrupted before it was done"))
 	}
-	if errors.Is(err, errPipe) && !errors.Is(err, errUnknown) {
+	if errors.Is(err, terminal.ErrPipe) && !errors.Is(err, errUnknown) {
 		brokenPipe() // exit without an error message, because the reader of the output has exited, as in `cairn wallet history | head`
 	}
 	if _, isSilent := errors.AsType[*exitError](err); err != nil && !isSilent && !errors.Is(err, errUnknown) {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/terminal"
 )
 
 // Env is the environment in which a command runs: its context, its streams, and its target, the node that it
@@ -26,7 +28,7 @@ type Env struct {
 // NewEnv returns the environment of a command whose flags have been parsed.
 func NewEnv(cmd *cobra.Command) *Env {
 	env := &Env{
-		In: cmd.InOrStdin(), Out: Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
+		In: cmd.InOrStdin(), Out: terminal.Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
 		Version: cmd.Root().Version, ctx: cmd.Context(), cmd: cmd, flags: cmd.Flags(),
 	}
 	// Each is false if the command has no such flag.

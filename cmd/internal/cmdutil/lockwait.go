@@ -3,6 +3,7 @@ package cmdutil
 import (
 	"time"
 
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/advice"
 )
 
@@ -12,7 +13,7 @@ const lockNoteDelay = 3 * time.Second
 // NoteLockWait tells a user at a terminal that the command is waiting for the holder of a lock, unless stop is called
 // within lockNoteDelay. The note does not suggest giving up, because the holder may be healthy.
 func (env *Env) NoteLockWait(holder string) (stop func()) {
-	if env.Quiet || !IsTerminal(env.Err) {
+	if env.Quiet || !terminal.IsTerminal(env.Err) {
 		return func() {}
 	}
 	timer := time.AfterFunc(lockNoteDelay, func() { env.Notes()("waiting for " + holder + advice.IfSuspended()) })

@@ -1,13 +1,14 @@
 package cmdutil
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
-	"unicode"
-	"unicode/utf16"
+	"time"
+
+	"github.com/schollz/progressbar/v3"
+
+	"cairn/cmd/internal/terminal"
 )
 
 // Show prints the result of a command. With --json, it prints the result as JSON. Otherwise it calls the given
@@ -33,7 +34,7 @@ func (env *Env) ShowFile(result any, text string) error {
 	if env.JSON {
 		return env.Show(result, nil)
 	}
-	_, err := io.WriteString(env.Out, escapeUnprintable(text))
+	_, err := io.WriteString(env.Out, terminal.EscapeUnprintable(text))
 	return err
 }
 
@@ -47,104 +48,43 @@ func (env *Env) Notes() func(string) {
 	if env.JSON {
 		return func(string) {}
 	}
-	return func(s string) { fmt.Fprintln(env.Err, FitLines(env.Err, Printable(s))) }
+	return func(s string) { fmt.Fprintln(env.Err, terminal.FitLines(env.Err, terminal.Printable(s))) }
 }
 
 // printResult prints the result of a command in the same way as Show, and returns the printed text.
 func (env *Env) printResult(result any, say func(io.Writer)) (text string, err error) {
 	if env.JSON {
-		var b OutputBuffer
-		if err := WriteJSON(&b, result, "  "); err != nil {
+		var b terminal.OutputBuffer
+		if err := terminal.WriteJSON(&b, result, "  "); err != nil {
 			return "", err
 		}
 		text = b.String()
 	} else {
-		text = env.render(say)
+		text = terminal.Render(env.Out, say)
 	}
-	_, err = io.WriteString(Verbatim(env.Out), text)
+	_, err = io.WriteString(terminal.Verbatim(env.Out), text)
 	return text, err
 }
 
-// render returns the text that a function writes, ready to be printed on standard output.
-func (env *Env) render(say func(io.Writer)) string {
-	b := OutputBuffer{Width: terminalWidth(env.Out)}
-	say(&b)
-	b.fit()
-	return Printable(b.String())
-}
+// Unblock ensures that blocked output does not stop a long-running command, such as a node. After the call, results
+// are queued like messages, and when the program exits, it waits for blocked output no longer than terminal.LastWrite.
+func (env *Env) Unblock() { env.Out = terminal.Unblocked(env.Out) }
 
-// OutputBuffer collects the result of a command until all of it can be printed.
-type OutputBuffer struct {
-	bytes.Buffer
-	Width int // maximum length of a line in columns; 0 means unlimited
+// FlushOutput waits until the queued output of a command has been written. Call it before something else uses the
+// terminal, such as the live screen.
+func (env *Env) FlushOutput() { terminal.Flush(env.Err) }
 
-	fitted int // number of bytes at the start whose line breaks are final
-}
-
-// fit wraps the long lines that have been written since its last call.
-func (b *OutputBuffer) fit() {
-	text := FitLines(b, Printable(string(b.Bytes()[b.fitted:])))
-	b.Truncate(b.fitted)
-	b.WriteString(text)
-	b.fitted = b.Len()
-}
-
-// unwrapped writes lines to an OutputBuffer that fit leaves as they are.
-type unwrapped struct{ to *OutputBuffer }
-
-func (u unwrapped) Write(lines []byte) (int, error) {
-	u.to.fit()
-	u.to.fitted += len(lines)
-	return u.to.Write(lines)
-}
-
-// Printable prepares a text for the user's terminal. It escapes all unprintable characters, because the text may come
-// from untrusted peers, and applies TextForLocale.
-func Printable(s string) string { return TextForLocale(escapeUnprintable(s)) }
-
-func escapeUnprintable(s string) string {
-	var b strings.Builder
-	for _, r := range s {
-		switch {
-		case r == '\n' || unicode.IsPrint(r):
-			b.WriteRune(r)
-		case r > 0xffff:
-			high, low := utf16.EncodeRune(r)
-			fmt.Fprintf(&b, `\u%04x\u%04x`, high, low)
-		default:
-			fmt.Fprintf(&b, `\u%04x`, r)
-		}
+// Progress shows a progress bar with the speed and the remaining time, if standard error is a terminal. The total
+// number of units may be unknown, which is expressed by -1. The returned function step advances the bar by a number
+// of units, and finish removes it.
+func (env *Env) Progress(all int64, what, units string) (step func(int), finish func()) {
+	if !terminal.IsTerminal(env.Err) {
+		return func(int) {}, func() {}
 	}
-	return b.String()
-}
-
-// PrintableWriter escapes unprintable characters in log messages, because these may contain text from untrusted peers.
-type PrintableWriter struct {
-	io.Writer
-	IsData bool // whether the lines are for programs, so that TextForLocale must not be applied
-}
-
-// Write escapes a line, and writes it to the underlying writer.
-func (p PrintableWriter) Write(line []byte) (int, error) {
-	text := escapeUnprintable(string(line))
-	if !p.IsData {
-		text = TextForLocale(text)
+	bar := terminal.NewBar(env.Err, all, what, units, progressbar.OptionShowCount(), progressbar.OptionThrottle(100*time.Millisecond))
+	// Ignore errors from drawing the bar, because they must not stop the command.
+	return func(n int) { _ = bar.Add(n) }, func() {
+		_ = bar.Finish()
+		_ = bar.Clear() // Finish does not remove the bar from the screen if the total is unknown
 	}
-	if _, err := io.WriteString(p.Writer, text); err != nil {
-		return 0, err
-	}
-	return len(line), nil
-}
-
-// WriteJSON writes a value as JSON, followed by a newline. If indent is empty, the JSON is on a single line.
-func WriteJSON(w io.Writer, v any, indent string) error {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", indent)
-	if err := e.Encode(v); err != nil {
-		return err
-	}
-	_, err := io.WriteString(Verbatim(w), escapeUnprintable(b.String()))
-	return err
 }

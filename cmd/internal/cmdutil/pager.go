@@ -8,22 +8,24 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+
+	"cairn/cmd/internal/terminal"
 )
 
 // ShowPaged is like Show, for a long text. On a terminal, it opens the text in the user's pager, as git does. It prints
 // the text if there is no pager, or if that fails.
 func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
 	command := pagerCommand()
-	if env.JSON || len(command) == 0 || !IsTerminal(env.Out) || InBackground(env.Out) {
+	if env.JSON || len(command) == 0 || !terminal.IsTerminal(env.Out) || terminal.InBackground(env.Out) {
 		return env.Show(result, say)
 	}
 	pager := exec.CommandContext(env.Context(), command[0], command[1:]...)
 	// less then exits if the text fits the screen, and leaves the last page there. The user's own options come later,
 	// and so take precedence.
 	pager.Env = append([]string{"LESS=FX"}, os.Environ()...)
-	pager.Stdin = strings.NewReader(env.render(say))
-	pager.Stdout = inheritable(env.Out)
-	pager.Stderr = inheritable(env.Err)
+	pager.Stdin = strings.NewReader(terminal.Render(env.Out, say))
+	pager.Stdout = terminal.Inheritable(env.Out)
+	pager.Stderr = terminal.Inheritable(env.Err)
 	pager.Cancel = func() error { return pager.Process.Signal(syscall.SIGTERM) } // so that it restores the terminal
 	pager.WaitDelay = killDelay
 	env.FlushOutput()

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/terminal"
 )
 
 // FitHelpToTerminal makes the help of all commands break its lines between words, if it is printed on a terminal.
@@ -13,7 +15,7 @@ func FitHelpToTerminal(root *cobra.Command) {
 	usual := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		out := cmd.OutOrStdout()
-		width := Width(out)
+		width := terminal.Width(out)
 		if width == 0 {
 			usual(cmd, args)
 			return
@@ -22,8 +24,8 @@ func FitHelpToTerminal(root *cobra.Command) {
 		cmd.SetOut(&text)
 		usual(cmd, args)
 		cmd.SetOut(out)
-		if page, isPaged := out.(*OutputBuffer); isPaged {
-			out = Verbatim(page) // it would wrap the examples
+		if page, isPaged := out.(*terminal.OutputBuffer); isPaged {
+			out = terminal.Verbatim(page) // it would wrap the examples
 		}
 		_, _ = io.WriteString(out, reflow(text.String(), width)) // cobra ignores this error too
 	})
@@ -39,7 +41,7 @@ var (
 // reflow wraps the paragraphs and lists of a help text at a width. It leaves examples alone, so that they can be
 // copied.
 func reflow(text string, width int) string {
-	b := OutputBuffer{Width: width}
+	b := terminal.OutputBuffer{Width: width}
 	lines, paragraph := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), ""
 	for i, line := range lines {
 		continues := i+1 < len(lines) && lines[i+1] != "" && lines[i+1][0] != ' '
@@ -48,9 +50,9 @@ func reflow(text string, width int) string {
 			paragraph += line + " "
 			continue
 		case !strings.HasPrefix(line, " "):
-			Wrap(&b, "", paragraph+line)
+			terminal.Wrap(&b, "", paragraph+line)
 		case entry != nil && len(entry[1]) <= width/2 && !strings.Contains(line, "  cairn "):
-			Wrap(&b, entry[1], entry[2])
+			terminal.Wrap(&b, entry[1], entry[2])
 		default:
 			b.WriteString(line + "\n")
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 )
 
@@ -148,6 +149,6 @@ func (env *Env) DefaultToLab() {
 
 func (env *Env) printTargetWarnings() {
 	for _, warning := range env.Target().Warnings {
-		fmt.Fprintln(env.Err, "warning:", Printable(warning))
+		fmt.Fprintln(env.Err, "warning:", terminal.Printable(warning))
 	}
 }

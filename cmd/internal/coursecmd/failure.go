@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/lab/class/course"
 	"cairn/lab/judge"
@@ -33,7 +33,7 @@ var verbatimFields = []string{"your log", "debug"}
 
 // writeFailure prints a failure, followed by the steps that the student can take. seed precedes the turn.
 func writeFailure(w io.Writer, f *course.Failure, seed string, steps []field) {
-	fmt.Fprintf(w, "\n%s\n\n", cmdutil.Printable(f.What))
+	fmt.Fprintf(w, "\n%s\n\n", terminal.Printable(f.What))
 	when := valuetext.Unless(f.Turn == 0, fmt.Sprintf("%sturn %d of %s: %s", seed, f.Turn, f.Node, f.Event))
 	fields := []field{
 		{"case", f.Case},
@@ -48,10 +48,10 @@ func writeFailure(w io.Writer, f *course.Failure, seed string, steps []field) {
 	for _, field := range append(fields, steps...) {
 		out := w
 		if slices.Contains(verbatimFields, field.label) {
-			out = cmdutil.Verbatim(w)
+			out = terminal.Verbatim(w)
 		}
 		for line := range strings.Lines(field.text) {
-			fmt.Fprintf(out, "  %-9s %.300s\n", field.label, cmdutil.Printable(strings.TrimSuffix(line, "\n")))
+			fmt.Fprintf(out, "  %-9s %.300s\n", field.label, terminal.Printable(strings.TrimSuffix(line, "\n")))
 			field.label = ""
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/lab"
 	"cairn/lab/scenario"
@@ -141,7 +142,7 @@ func warnOfWipe(env *cmdutil.Env, l *lab.Lab, event string) {
 	}
 	e, err := s.Event(event, nil)
 	if warning := s.WipeWarning(e); err == nil && warning != "" {
-		cmdutil.Wrap(env.Err, "", "warning: "+warning)
+		terminal.Wrap(env.Err, "", "warning: "+warning)
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 )
@@ -16,7 +16,7 @@ func (r *generalsResult) print(w io.Writer) {
 	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n",
 		english.Plural(r.Generals, "general", "generals"), english.Plural(r.Traitors, "traitor", "traitors"))
 	fmt.Fprint(w, "the table counts the loyal lieutenants, who must all agree, and obey a loyal commander\n\n")
-	t := cmdutil.Table{{"method", "loyal commander", "traitorous commander", "result"}}
+	t := terminal.Table{{"method", "loyal commander", "traitorous commander", "result"}}
 	addRow := func(method string, o ordersResult) {
 		t.Row(method, countOrders(o.Loyal), countOrders(o.Traitor), holdsOrFails(o.Holds))
 	}

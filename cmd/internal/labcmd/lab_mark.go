@@ -17,6 +17,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
 	"cairn/internal/english"
@@ -224,7 +225,7 @@ func countResults(students []*marks.Student) map[exercise.Outcome]int {
 }
 
 func writeMarks(w io.Writer, students []*marks.Student, list string) {
-	t := cmdutil.Table{{"STUDENT", "RIGHT ANSWERS", "CHAPTERS", "SOLVED", "NOTES"}}
+	t := terminal.Table{{"STUDENT", "RIGHT ANSWERS", "CHAPTERS", "SOLVED", "NOTES"}}
 	for _, s := range marks.ByName(students) {
 		t.Row(studentLine(s, list)...)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/lab/judge"
 	"cairn/lab/report"
 )
@@ -27,6 +28,6 @@ func saveReport(env *cmdutil.Env, r *judge.Report, path string) error {
 		return err
 	}
 	base := report.Base(path)
-	cmdutil.Wrap(env.Err, "report: ", fmt.Sprintf("%s (data: %s, %s, %s)", tilde(base+report.HTML), report.CSV, report.Payments, report.JSON))
+	terminal.Wrap(env.Err, "report: ", fmt.Sprintf("%s (data: %s, %s, %s)", tilde(base+report.HTML), report.CSV, report.Payments, report.JSON))
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/internal/spelling"
 	"cairn/lab/scenario"
@@ -143,7 +144,7 @@ func labListCommand() *cobra.Command {
 				list = append(list, entry{name, s.Title, scenario.About(text)})
 			}
 			return env.Show(list, func(w io.Writer) {
-				var t cmdutil.Table
+				var t terminal.Table
 				for _, e := range list {
 					t.Row(e.Name, e.Title)
 				}
@@ -202,14 +203,14 @@ func explainName(env *cmdutil.Env, name string) error {
 		return cmdutil.BadInput(fmt.Errorf("unknown term or scenario %q: %s", name, hint))
 	}
 	return env.Show(t, func(w io.Writer) {
-		cmdutil.Wrap(w, "", t.Definition)
+		terminal.Wrap(w, "", t.Definition)
 		where := ""
 		if slices.ContainsFunc(t.Commands, needsLab) {
 			where = " in a lab (`cairn lab up --detach` starts one)"
 		}
 		fmt.Fprintf(w, "\nTo see it%s, type:\n\n", where)
-		fmt.Fprintf(cmdutil.Verbatim(w), "  %s\n\n", strings.Join(t.Commands, "\n  "))
-		cmdutil.Wrap(w, "You see: ", t.Shows+".")
+		fmt.Fprintf(terminal.Verbatim(w), "  %s\n\n", strings.Join(t.Commands, "\n  "))
+		terminal.Wrap(w, "You see: ", t.Shows+".")
 	})
 }
 

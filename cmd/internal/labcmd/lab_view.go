@@ -16,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/tui"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -58,7 +59,7 @@ func (s *labStatus) print(w io.Writer) {
 		fmt.Fprintln(w, sentence)
 	}
 	fmt.Fprintln(w)
-	cmdutil.Wrap(w, "the whole lab  ", s.Page)
+	terminal.Wrap(w, "the whole lab  ", s.Page)
 	fmt.Fprintf(w, "lab in %s\n", s.Dir)
 	fmt.Fprintln(w, "the view of a single node:")
 	for _, n := range s.Nodes {
@@ -68,7 +69,7 @@ func (s *labStatus) print(w io.Writer) {
 
 // listNodes prints a row for each node and guest. A node's faults follow its row, unless its state says all.
 func listNodes(w io.Writer, views []labview.Node, guests []lab.Guest) {
-	var l cmdutil.List
+	var l terminal.List
 	l.Row("NODE", "STATE", "HEIGHT", "TIP", "PEERS", "HASH RATE", "BALANCE")
 	for _, n := range views {
 		state, details := stateOf(&n)
@@ -125,8 +126,8 @@ func printPage(w io.Writer, n *labview.Node) {
 	if n.Reorgs.Count > 0 {
 		details += fmt.Sprintf(" (deepest %d)", n.Reorgs.Deepest)
 	}
-	cmdutil.Wrap(w, n.Name+"  ", details)
-	cmdutil.WrapNote(w, "  ", n.Page)
+	terminal.Wrap(w, n.Name+"  ", details)
+	terminal.WrapNote(w, "  ", n.Page)
 }
 
 // payNeighbour makes a payment from the wallet of the first node to that of the second, and returns its id. A lone node

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 )
 
@@ -29,10 +29,10 @@ node3  cut off      12345   …00000000  0      16.7 kH/s  117,999.99999776
 node4  split        12345   …00000000  3      16.7 kH/s  117,999.99999776
   not heard by node1, clock 5s ahead
 `
-	out := &cmdutil.OutputBuffer{Width: 80}
+	out := &terminal.OutputBuffer{Width: 80}
 	s.print(out)
 	text := out.String()
-	if !strings.HasPrefix(text, table) || strings.Count(text, "\n") >= 24 || !cmdutil.Fits(out, text) {
+	if !strings.HasPrefix(text, table) || strings.Count(text, "\n") >= 24 || !terminal.Fits(out, text) {
 		t.Errorf("the status is not one table on one screen:\n%s", text)
 	}
 	if strings.Count(text, link) != 5 || strings.Count(text, "pid 4194304, rpc 127.0.0.1:14221, pool 2, found 300, reorgs 12") != 3 {

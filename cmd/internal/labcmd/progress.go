@@ -8,6 +8,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 )
 
 // simulations shows the progress of several simulator runs on a terminal. A run can take minutes, so the progress bar
@@ -24,8 +25,8 @@ const wholeRun = 1000
 
 func showSimulations(env *cmdutil.Env, all uint64) *simulations {
 	s := &simulations{all: all}
-	if cmdutil.IsTerminal(env.Err) {
-		s.bar = cmdutil.NewBar(env.Err, int64(all)*wholeRun, "", "", progressbar.OptionThrottle(100*time.Millisecond))
+	if terminal.IsTerminal(env.Err) {
+		s.bar = terminal.NewBar(env.Err, int64(all)*wholeRun, "", "", progressbar.OptionThrottle(100*time.Millisecond))
 	}
 	return s
 }

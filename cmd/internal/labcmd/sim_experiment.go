@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/lab/sweep"
 )
 
@@ -222,7 +223,7 @@ func percent(x float64) string { return fmt.Sprintf("%.4g %%", 100*x) }
 // writeMeasured prints a table of the measured values. For each of them, the table also contains the predicted value,
 // and the range in which the measured value should be.
 func writeMeasured(w io.Writer, list []sweep.Measured, steps int) {
-	t := cmdutil.Table{{"", "measured", "theory", "expected range"}}
+	t := terminal.Table{{"", "measured", "theory", "expected range"}}
 	for _, m := range list {
 		if m.NoTheory {
 			t.Row(m.What, percent(m.Value), "–", "–")

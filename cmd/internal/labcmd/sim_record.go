@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/daemon/history"
 	"cairn/lab"
 	"cairn/lab/scenario"
@@ -59,7 +60,7 @@ func saveHistories(env *cmdutil.Env, s *scenario.Scenario, r *sim.Result, dir st
 	if err != nil {
 		return fmt.Errorf("the histories in %s are incomplete: %w", dir, err)
 	}
-	cmdutil.Wrap(env.Err, "histories: ", fmt.Sprintf("%s (%.1f MB)", tilde(dir), max(0.1, float64(total)/1e6)))
+	terminal.Wrap(env.Err, "histories: ", fmt.Sprintf("%s (%.1f MB)", tilde(dir), max(0.1, float64(total)/1e6)))
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
 	"cairn/internal/english"
@@ -96,7 +97,7 @@ type sweepResult struct {
 func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page *sweep.Page, interrupted bool) error {
 	names, unknown := v.selectedResultNames(t)
 	if unknown != nil { // not returned, so that the results of a long sweep are still shown
-		defer cmdutil.Wrap(env.Err, "", unknown.Error()) // last, because the tables would push it off the screen
+		defer terminal.Wrap(env.Err, "", unknown.Error()) // last, because the tables would push it off the screen
 	}
 	missing := len(unfinished(t.Rows))
 	r := sweepResult{len(t.Rows), len(t.Rows) - missing, interrupted, t.Version(), t.Summarise()}
@@ -104,9 +105,9 @@ func (v *sweepView) printAndReportResults(env *cmdutil.Env, t *sweep.Table, page
 	err := env.Show(r, func(w io.Writer) {
 		for _, s := range page.Tables {
 			fmt.Fprintln(w, s.Label)
-			cmdutil.Table(s.Rows).Print(w, "  ")
+			terminal.Table(s.Rows).Print(w, "  ")
 			for _, note := range s.Notes {
-				cmdutil.Wrap(w, "  ", note)
+				terminal.Wrap(w, "  ", note)
 			}
 			fmt.Fprintln(w)
 		}

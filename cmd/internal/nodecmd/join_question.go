@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
 	"cairn/store/chainnote"
@@ -165,7 +166,7 @@ func (t *takeover) ask(env *cmdutil.Env, n localnode.Node, q question) (warnings
 	if !canAsk(env) {
 		return nil, fmt.Errorf("%s\n%v has not joined: to join anyway, %s", choice, n, t.forceAdvice())
 	}
-	fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, cmdutil.Printable(choice)))
+	fmt.Fprintln(env.Err, terminal.FitLines(env.Err, terminal.Printable(choice)))
 	if !env.Confirm("Replace the inviter's chain?") {
 		return nil, fmt.Errorf("%v has not joined; %s", n, q.cure)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
 	"cairn/miner/reorg"
@@ -120,10 +121,10 @@ func fetchTarget(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (reorg.Targe
 
 // withSpinner shows the elapsed time at a terminal until work returns.
 func withSpinner(env *cmdutil.Env, what string, work func() error) error {
-	if !cmdutil.IsTerminal(env.Err) {
+	if !terminal.IsTerminal(env.Err) {
 		return work()
 	}
-	bar, done := cmdutil.NewBar(env.Err, -1, what, ""), make(chan error)
+	bar, done := terminal.NewBar(env.Err, -1, what, ""), make(chan error)
 	go func() { done <- work() }()
 	for {
 		select {
@@ -139,7 +140,7 @@ func withSpinner(env *cmdutil.Env, what string, work func() error) error {
 func printReorg(env *cmdutil.Env, out io.Writer, r *rpc.GeneratedReorg) {
 	fmt.Fprintf(out, "replaced %s above height %d by %d, and mined %s again\n",
 		english.Plural(int(r.Depth), "block", "blocks"), r.Ancestor.Height, len(r.Blocks), english.Plural(r.Remined, "payment", "payments"))
-	var t cmdutil.Table
+	var t terminal.Table
 	for _, tx := range r.Omitted {
 		t.Row(rpc.Clean(tx.Reason), tx.ID)
 		if tx.By != nil {

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
 	"cairn/node/finality"
@@ -91,8 +92,8 @@ func describeNetwork(p *chain.Params, nodes localnode.Nodes) networkInfo {
 
 // print writes the rules in words.
 func (n networkInfo) print(out io.Writer) {
-	fmt.Fprintf(out, "network %s, genesis %s\n", n.Name, cmdutil.AbbreviateFor(out, n.Genesis.String()))
-	var table cmdutil.Table
+	fmt.Fprintf(out, "network %s, genesis %s\n", n.Name, terminal.AbbreviateFor(out, n.Genesis.String()))
+	var table terminal.Table
 	table.Row("blocks", fmt.Sprintf("%s, of up to %d bytes", n.pace(), n.BlockSize))
 	table.Row("work", fmt.Sprintf("at first %.0f hashes for a block", n.Difficulty))
 	table.Row("reward", fmt.Sprintf("%s CRN, halved every %s, spendable after %s", n.Subsidy.Text(), blocks(n.Halving), blocks(n.Maturity)))
@@ -173,13 +174,13 @@ func listNetworks(env *cmdutil.Env, _ []string) error {
 	for _, name := range append(chain.Networks(), localnode.NetworkNames()...) {
 		p, err := localnode.Network(name)
 		if err != nil {
-			fmt.Fprintln(env.Err, cmdutil.Printable("warning: "+err.Error()))
+			fmt.Fprintln(env.Err, terminal.Printable("warning: "+err.Error()))
 			continue
 		}
 		list = append(list, describeNetwork(p, nodes))
 	}
 	return env.Show(list, func(out io.Writer) {
-		var table cmdutil.Table
+		var table terminal.Table
 		table.Row("NAME", "KIND", "BLOCKS", "REWARD", "NODES")
 		for _, n := range list {
 			kind := "built in"

@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 )
 
 // A mistake in a node's config file must not keep users from finding and stopping their nodes.
@@ -37,7 +38,7 @@ func warnOfOwnConfig(env *cmdutil.Env, err error) error {
 	if _, isOwn := errors.AsType[*cmdutil.OwnConfigError](err); !isOwn {
 		return err
 	}
-	fmt.Fprintln(env.Err, "warning:", cmdutil.Printable(err.Error()))
+	fmt.Fprintln(env.Err, "warning:", terminal.Printable(err.Error()))
 	return nil
 }
 
@@ -45,7 +46,7 @@ func warnOfOwnConfig(env *cmdutil.Env, err error) error {
 func warnOfBrokenConfigs(env *cmdutil.Env, nodes localnode.Nodes) {
 	for _, n := range nodes {
 		if err := env.CheckConfigOf(n); err != nil {
-			fmt.Fprintln(env.Err, "warning:", cmdutil.Printable(err.Error()))
+			fmt.Fprintln(env.Err, "warning:", terminal.Printable(err.Error()))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 )
 
 // A run in the foreground replaces the flags that its node remembers. The guards in this file keep a user from losing
@@ -20,7 +21,7 @@ import (
 // its program is process 1.
 func isAttended(env *cmdutil.Env) bool {
 	input, isTerminal := env.Terminal()
-	return isTerminal && !cmdutil.InBackground(input) && os.Getpid() != 1
+	return isTerminal && !terminal.InBackground(input) && os.Getpid() != 1
 }
 
 // isRequestForHelp reports whether a user has typed `cairn node` without any setting, as for the help of other groups.
@@ -34,7 +35,7 @@ func showHelpInstead(env *cmdutil.Env, cmd *cobra.Command) error {
 		return err
 	}
 	flags := cmp.Or(flagWords(n.Last.Flags), "--network "+target.DefaultNetwork)
-	fmt.Fprintf(env.Out, "\nNo node was started. To run one in the foreground, give its flags:\n  cairn node %s\n", cmdutil.Printable(flags))
+	fmt.Fprintf(env.Out, "\nNo node was started. To run one in the foreground, give its flags:\n  cairn node %s\n", terminal.Printable(flags))
 	return cmdutil.Exit(cmdutil.ExitFailure)
 }
 
@@ -55,8 +56,8 @@ func confirmLostFlags(env *cmdutil.Env, given localnode.Flags) error {
 		return nil
 	}
 	effect := fmt.Sprintf("In the foreground, %v uses only the flags that you give, and forgets these:", n)
-	cmdutil.Wrap(env.Err, "", cmdutil.Printable(effect))
-	cmdutil.Wrap(env.Err, "  ", cmdutil.Printable(flagWords(lost)))
+	terminal.Wrap(env.Err, "", terminal.Printable(effect))
+	terminal.Wrap(env.Err, "  ", terminal.Printable(flagWords(lost)))
 	if !env.Confirm("Run it without them?") {
 		return errors.New("nothing has changed: add these flags, or run it in the background with `" + target.StartCommand(n) + "`")
 	}

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/datadir"
@@ -147,7 +148,7 @@ func firstNodeAdvice(env *cmdutil.Env, effect string) string {
 
 // printStates prints a table of nodes.
 func printStates(out io.Writer, states []nodeState) {
-	var table, pages cmdutil.Table
+	var table, pages terminal.Table
 	table.Row("NAME", "NETWORK", "STATE", "HEIGHT", "PEERS", "MINING", "FOLDER")
 	for _, s := range states {
 		name, height, peers, mining := cmp.Or(s.Name, "-"), "-", "-", "-"

@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 )
 
 // followInterval is the time between two looks at a log.
@@ -78,9 +79,9 @@ func lastLines(text []byte, n uint) []byte {
 func printLog(env *cmdutil.Env, text string) (err error) {
 	for line := range strings.Lines(text) {
 		if env.JSON {
-			err = cmdutil.WriteJSON(env.Out, map[string]string{"line": strings.TrimSuffix(line, "\n")}, "")
+			err = terminal.WriteJSON(env.Out, map[string]string{"line": strings.TrimSuffix(line, "\n")}, "")
 		} else {
-			_, err = fmt.Fprint(cmdutil.PrintableWriter{Writer: env.Out, IsData: json.Valid([]byte(line))}, line)
+			_, err = fmt.Fprint(terminal.PrintableWriter{Writer: env.Out, IsData: json.Valid([]byte(line))}, line)
 		}
 		if err != nil {
 			return err

@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
@@ -59,9 +60,9 @@ func (m startMessage) send(warnings []string) error {
 		m.log.Warn("this run replaces the remembered flags " + flagWords(lost))
 	}
 	if m.env.JSON {
-		return cmdutil.WriteJSON(m.env.Out, map[string]string{"message": text.String()}, "")
+		return terminal.WriteJSON(m.env.Out, map[string]string{"message": text.String()}, "")
 	}
-	_, err := io.WriteString(m.env.Out, cmdutil.FitLines(m.env.Out, text.String()))
+	_, err := io.WriteString(m.env.Out, terminal.FitLines(m.env.Out, text.String()))
 	return err
 }
 
@@ -79,7 +80,7 @@ func (m startMessage) cureOfOverride(flag string) string {
 
 func (m startMessage) print(w io.Writer) {
 	p := m.Params
-	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, valuetext.Unless(m.Start.Name == "", ", as "+cmdutil.Printable(m.Start.Name)))
+	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, valuetext.Unless(m.Start.Name == "", ", as "+terminal.Printable(m.Start.Name)))
 	fmt.Fprintf(w, "  data     %s\n", m.Before.Dir)
 	for _, note := range m.env.ConfigNotes(m.cureOfOverride) {
 		fmt.Fprintf(w, "  config   %s\n", note)
@@ -151,7 +152,7 @@ func (m startMessage) printNeighbours(w io.Writer) {
 	var apart []string
 	for f := range m.started.Neighbours.All() {
 		if f.Relation == neighbour.KeptApart {
-			apart = append(apart, cmdutil.Printable(localnode.At(f.Dir).String()))
+			apart = append(apart, terminal.Printable(localnode.At(f.Dir).String()))
 		}
 	}
 	if len(apart) > 0 {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/schollz/progressbar/v3"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/node"
@@ -66,7 +66,7 @@ func (c *catchUp) showProgress(s *rpc.Sync, now time.Time) {
 
 func (c *catchUp) startBar(s *rpc.Sync, unit string, done, total int64) {
 	c.phase, c.first = s.Phase, done
-	c.bar = cmdutil.NewBar(c.out, max(total-done, 1), "", unit, progressbar.OptionSetWidth(8))
+	c.bar = terminal.NewBar(c.out, max(total-done, 1), "", unit, progressbar.OptionSetWidth(8))
 }
 
 // describePhase returns the text in front of the bar, and what the bar counts.

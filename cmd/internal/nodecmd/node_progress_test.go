@@ -10,7 +10,7 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 )
 
@@ -39,7 +39,7 @@ func testSyncPhases(t *testing.T) {
 		"switching to another branch": {Phase: "switch", Height: 9000, Target: 9000, Percent: 40},
 	} {
 		c.showProgress(s, start)
-		time.Sleep(cmdutil.ProgressDelay)
+		time.Sleep(terminal.ProgressDelay)
 		if _, err := c.Write(nil); err != nil || !strings.Contains(out.String(), want) {
 			t.Errorf("%q lacks %q; %v", out.String(), want, err)
 		}
@@ -59,7 +59,7 @@ func testSyncProgressBar(t *testing.T) {
 		t.Errorf("a bar for a handful of blocks: %q", out.String())
 	}
 	c.showProgress(downloading(100, 100_100, 0), start)
-	time.Sleep(cmdutil.ProgressDelay)
+	time.Sleep(terminal.ProgressDelay)
 	c.showProgress(downloading(50_100, 100_100, 12_345.6), start.Add(time.Minute))
 	if _, err := c.Write([]byte("a line of the log\n")); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/dirlock"
 	"cairn/internal/english"
 	"cairn/internal/oserr"
@@ -89,7 +90,7 @@ func onlyResettable(env *cmdutil.Env, nodes localnode.Nodes) (testing localnode.
 		case n.Params != nil && n.Params.Validators != nil:
 			sayLeftAlone(env, localnode.Nodes{n}, "its network has validators")
 		default:
-			fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("%v is not on dev, regtest or a named network, so it keeps its chain: "+
+			fmt.Fprintln(env.Err, terminal.Printable(fmt.Sprintf("%v is not on dev, regtest or a named network, so it keeps its chain: "+
 				"`%s` deletes it", n, cmdutil.NodeCommand("reset", n))))
 		}
 	}
@@ -157,7 +158,7 @@ func warnOfOtherCopies(env *cmdutil.Env, nodes localnode.Nodes) {
 	}
 	if len(keepers) > 0 {
 		fmt.Fprintf(env.Err, "warning: %s can bring the chain back: to start over, reset all nodes of the network\n",
-			cmdutil.Printable(english.List(keepers)))
+			terminal.Printable(english.List(keepers)))
 	}
 }
 
@@ -169,7 +170,7 @@ func (o *resetOptions) confirm(env *cmdutil.Env, nodes localnode.Nodes) error {
 	if o.yes || len(nodes) == 0 {
 		return nil
 	}
-	var table cmdutil.Table
+	var table terminal.Table
 	for _, n := range nodes {
 		table.Row(n.Name, belowHome(n.Dir))
 	}

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -124,7 +125,7 @@ func confirmDeletion(env *cmdutil.Env, yes bool, question string) error {
 		return nil
 	case !canAsk:
 		return errors.New("nothing was deleted, because there is no terminal to ask you: add --yes")
-	case !env.Confirm(cmdutil.Printable(question)):
+	case !env.Confirm(terminal.Printable(question)):
 		return errors.New("nothing was deleted")
 	}
 	return nil
@@ -133,12 +134,12 @@ func confirmDeletion(env *cmdutil.Env, yes bool, question string) error {
 func (r removedNode) print(out io.Writer) {
 	fmt.Fprintf(out, "deleted %v\n", r.node)
 	if len(r.Kept) > 0 {
-		cmdutil.Wrap(out, "  kept     ", fmt.Sprintf("%s in %s", english.List(r.Kept), belowHome(r.Dir)))
+		terminal.Wrap(out, "  kept     ", fmt.Sprintf("%s in %s", english.List(r.Kept), belowHome(r.Dir)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Forgotten)) {
-		cmdutil.Wrap(out, "  removed  ", fmt.Sprintf("%s from the flags of %s", flagWords(r.Forgotten[name]), name))
+		terminal.Wrap(out, "  removed  ", fmt.Sprintf("%s from the flags of %s", flagWords(r.Forgotten[name]), name))
 	}
 	for _, warning := range r.Warnings {
-		cmdutil.Wrap(out, "  warning  ", warning)
+		terminal.Wrap(out, "  warning  ", warning)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
 	"cairn/rpc"
@@ -25,7 +26,7 @@ import (
 func announceRemoval(env *cmdutil.Env, n localnode.Node, others, remaining localnode.Nodes) removedNode {
 	r := removedNode{Name: n.Name, Dir: n.Dir, Wallet: n.Wallet, node: n}
 	say := func(format string, args ...any) {
-		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf(format, args...)))
+		fmt.Fprintln(env.Err, terminal.Printable(fmt.Sprintf(format, args...)))
 	}
 	say("%v is in %s", n, belowHome(n.Dir))
 	if target.Exists(filepath.Join(n.Dir, datadir.ValidatorKey)) {

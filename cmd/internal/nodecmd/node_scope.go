@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 )
 
 // A scope is the network to which the environment or the config file limits a command, so that a script's clean-up does
@@ -104,6 +105,6 @@ func (s *scope) narrow(env *cmdutil.Env, nodes localnode.Nodes) localnode.Nodes 
 
 func sayLeftAlone(env *cmdutil.Env, nodes localnode.Nodes, reason string) {
 	if len(nodes) > 0 {
-		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("left %v alone, because %s", nodes, reason)))
+		fmt.Fprintln(env.Err, terminal.Printable(fmt.Sprintf("left %v alone, because %s", nodes, reason)))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
@@ -15,7 +16,7 @@ import (
 
 // sayAgreement prints a table that shows the transaction's depth and risk on each node.
 func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
-	var t cmdutil.Table
+	var t terminal.Table
 	a := &info.Agreement
 	names := cmdutil.NamesOf(a)
 	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
@@ -36,8 +37,8 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 		t.Row(names.Label(o.Peer), valuetext.FormatDepth(o.Depth), risk(o.Depth), height, idOr(out, o.Tip, "?"), heard, standing(o))
 	}
 	t.Print(out, "")
-	cmdutil.WrapNote(out, "", tally(CountedRows(*a)))
-	cmdutil.WrapNote(out, "", note)
+	terminal.WrapNote(out, "", tally(CountedRows(*a)))
+	terminal.WrapNote(out, "", note)
 	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
 	}

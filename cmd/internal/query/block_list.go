@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -35,7 +36,7 @@ func listBlocks(env *cmdutil.Env, node *rpc.Client, tip chain.Hash) error {
 	return env.Show(blocks, func(out io.Writer) {
 		sayBlocks(out, blocks)
 		show := env.ToSameNode(fmt.Sprint("cairn block ", blocks[0].Height))
-		cmdutil.WrapNote(out, "", fmt.Sprintf("`%s` shows one of them, and with --bytes its encoding.", show))
+		terminal.WrapNote(out, "", fmt.Sprintf("`%s` shows one of them, and with --bytes its encoding.", show))
 		PrintStall(env, node, out)
 	})
 }
@@ -65,7 +66,7 @@ func sayBlocks(out io.Writer, blocks []listedBlock) {
 	l.Print(out)
 }
 
-func blockList(blocks []listedBlock, formatTime func(unix uint32) string) (l cmdutil.List) {
+func blockList(blocks []listedBlock, formatTime func(unix uint32) string) (l terminal.List) {
 	l.Row("HEIGHT", "BLOCK", "PARENT", "PAYMENTS", "BYTES", "TIME", "MINER")
 	for _, b := range blocks {
 		parent := "none"

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -65,7 +66,7 @@ func showBytes(env *cmdutil.Env, node *rpc.Client, raw []byte, annotate func(*ch
 }
 
 func (e *encoding) print(out io.Writer) {
-	var t cmdutil.Table
+	var t terminal.Table
 	for i, f := range e.Fields {
 		if f.startsTx && i > 0 {
 			t.Row("", "")
@@ -78,7 +79,7 @@ func (e *encoding) print(out io.Writer) {
 		return
 	}
 	fmt.Fprintln(out)
-	cmdutil.WrapParagraph(out, fmt.Sprintf("The id is SHA-256 twice over the first %d bytes, reversed. The proof of work\n"+
+	terminal.WrapParagraph(out, fmt.Sprintf("The id is SHA-256 twice over the first %d bytes, reversed. The proof of work\n"+
 		"is that it does not exceed the target:", chain.HeaderSize))
 	fmt.Fprintf(out, "  id      %v\n  target  %s\n", e.ID, e.Target)
 }

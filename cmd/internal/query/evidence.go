@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/node/finality"
 )
 
@@ -91,7 +92,7 @@ func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
 func (v *evidenceVerdict) print(out io.Writer) {
 	fmt.Fprintln(out, "all signatures are valid")
 	for _, b := range v.Final {
-		block := cmdutil.AbbreviateFor(out, b.Block.String())
+		block := terminal.AbbreviateFor(out, b.Block.String())
 		fmt.Fprintf(out, "block %s at height %d is final, by the votes of %s\n", block, b.Height, strings.Join(b.Voters, ", "))
 	}
 	switch {
@@ -99,14 +100,14 @@ func (v *evidenceVerdict) print(out io.Writer) {
 	case v.Final[0].Height == v.Final[1].Height:
 		fmt.Fprintln(out, "these blocks conflict, because they have the same height")
 	default:
-		cmdutil.Wrap(out, "",
+		terminal.Wrap(out, "",
 			"the file contains no chain, so it does not prove that these blocks are on different branches; a conviction needs no chain")
 	}
 	for _, c := range v.Convicted {
 		seat := slices.IndexFunc(v.members, func(m chain.Validator) bool { return m.Name == c.Validator })
 		fmt.Fprintf(out, "%s is convicted: it %s\n  key %v\n", c.Validator, c.Why, v.members[seat].Key)
 		for _, b := range c.Votes {
-			block := cmdutil.AbbreviateFor(out, b.Block.String())
+			block := terminal.AbbreviateFor(out, b.Block.String())
 			fmt.Fprintf(out, "  in epoch %d for link %d, with block %s at height %d\n", b.Epoch, b.Length, block, b.Height)
 		}
 	}
@@ -114,7 +115,8 @@ func (v *evidenceVerdict) print(out io.Writer) {
 		fmt.Fprintln(out, "no validator is convicted")
 	}
 	if v.Network == "" {
-		cmdutil.Wrap(out, "", "only the file says whose keys these are: add --network-file to check that they are the validators of your network")
+		terminal.Wrap(out, "",
+			"only the file says whose keys these are: add --network-file to check that they are the validators of your network")
 		return
 	}
 	fmt.Fprintf(out, "the keys are those of the validators of network %s\n", v.Network)

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -54,7 +55,7 @@ func fetchUndone(env *cmdutil.Env, node *rpc.Client, r *rpc.StoryReorg) (list []
 }
 
 func (f forkView) print(out io.Writer) {
-	var details cmdutil.List
+	var details terminal.List
 	switch rival := f.newestRival(); {
 	case rival != nil:
 		printKeptBranch(out, rival.Duel)
@@ -133,7 +134,7 @@ func printKeptBranch(out io.Writer, d *rpc.Duel) {
 	if d.Final || d.OtherWork.Cmp(d.OurWork) < 0 {
 		text += " To see which payments the fork undid, ask a node that was on that branch."
 	}
-	cmdutil.Wrap(out, "", text)
+	terminal.Wrap(out, "", text)
 }
 
 func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
@@ -141,7 +142,7 @@ func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
 	if r.Txs > 0 {
 		count = english.Plural(r.Txs, "payment", "payments")
 	}
-	cmdutil.Wrap(out, "", sentence(when+describeSwitch(r)+", and undid "+count))
+	terminal.Wrap(out, "", sentence(when+describeSwitch(r)+", and undid "+count))
 	if len(f.undone) == 0 {
 		return
 	}
@@ -150,9 +151,9 @@ func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
 		p.printParties(out)
 		fmt.Fprintf(out, "  %v\n", p.id)
 		p.printVerdict(out, "  ", false)
-		cmdutil.WrapNote(out, cmdutil.MemoLabel, p.memo())
+		terminal.WrapNote(out, terminal.MemoLabel, p.memo())
 	}
 	if more := r.Txs - len(f.undone); more > 0 {
-		cmdutil.Wrap(out, "", fmt.Sprintf("and %d more: `cairn rpc getreorgs` lists up to %d", more, rpc.MaxFates))
+		terminal.Wrap(out, "", fmt.Sprintf("and %d more: `cairn rpc getreorgs` lists up to %d", more, rpc.MaxFates))
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -85,7 +86,7 @@ func (p *pool) print(out io.Writer) {
 	if len(p.Txs) == 0 {
 		return
 	}
-	var l cmdutil.List
+	var l terminal.List
 	l.Row("ID", "PAYMENT", "AMOUNT", "BYTES", "FEE", "RATE", "WAITS", "LOCAL")
 	for _, e := range p.Txs {
 		parties, amount, memo := "?", "?", ""
@@ -94,7 +95,7 @@ func (p *pool) print(out io.Writer) {
 			memo = rpc.Clean(e.body.MemoText)
 		}
 		l.Row(e.ID, parties, amount, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), valuetext.Unless(!e.Own, "yes"))
-		l.Note(cmdutil.MemoLabel, memo)
+		l.Note(terminal.MemoLabel, memo)
 	}
 	l.Print(out)
 }

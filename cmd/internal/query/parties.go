@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -13,7 +13,7 @@ import (
 // sayParties prints who pays whom how much in a transaction.
 func sayParties(out io.Writer, tx *rpc.Tx) {
 	parties, amount := describeTransfer(tx)
-	cmdutil.Wrap(out, "", strings.TrimSpace(parties+"  "+amount))
+	terminal.Wrap(out, "", strings.TrimSpace(parties+"  "+amount))
 }
 
 // describeTransfer returns texts such as "you → ben" and "5 CRN". The amount is "" if it is unknown.

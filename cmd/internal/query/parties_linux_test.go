@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -51,7 +52,7 @@ you → a\nb            1 CRN    0.00000224  %v
 	f := cmdtest.NewFakeNode(t)
 	answerChain(t, f, body)
 	shown := f.RunOnTerminal(t, "block", "1")
-	shown.Expect(t, cmdutil.ExitOK, cmdutil.Abbreviate(fmt.Sprintf(want, ids...)))
+	shown.Expect(t, cmdutil.ExitOK, terminal.Abbreviate(fmt.Sprintf(want, ids...)))
 	shown.ExpectEscaped(t)
 	f.Run(t, "block", "1").Expect(t, cmdutil.ExitOK, fmt.Sprintf(want, ids...))
 	f.ExpectCalls(t, "", "getrawtransaction")

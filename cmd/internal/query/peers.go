@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/internal/nodename"
@@ -58,13 +59,13 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		case len(peers) > 0:
 			sayPeers(out, peers, names, forkedPeers(&known.Agreement))
 		case net.Active:
-			cmdutil.Wrap(out, "", env.WithSameNode("no peers: `cairn peers add HOST:PORT` connects to one"))
+			terminal.Wrap(out, "", env.WithSameNode("no peers: `cairn peers add HOST:PORT` connects to one"))
 		default:
-			cmdutil.Wrap(out, "", env.WithSameNode("no peers, because the node is disconnected: `cairn peers on` reconnects it"))
+			terminal.Wrap(out, "", env.WithSameNode("no peers, because the node is disconnected: `cairn peers on` reconnects it"))
 		}
 		sayUnreached(out, added, names)
 		sayWhoCounts(out, &known.Agreement)
-		cmdutil.WrapNote(out, "", new(KilledPeers).Note(&known.Agreement, known.StallOfNode()))
+		terminal.WrapNote(out, "", new(KilledPeers).Note(&known.Agreement, known.StallOfNode()))
 		PrintStall(env, node, out)
 	})
 }
@@ -77,11 +78,11 @@ func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames)
 		}
 		state := "not connected, " + whyUnreached(a) + ": "
 		peer := names.AddressLabel(a.Address)
-		if !cmdutil.Fits(out, state+peer) {
+		if !terminal.Fits(out, state+peer) {
 			_, id, _ := strings.Cut(a.Address, "/p2p/")
 			peer = names.Prefixed(id, shortAddress(a.Address))
 		}
-		cmdutil.Wrap(out, "", state+peer)
+		terminal.Wrap(out, "", state+peer)
 	}
 }
 
@@ -111,7 +112,7 @@ func forkedPeers(a *rpc.Agreement) map[string]bool {
 }
 
 func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked map[string]bool) {
-	var full, short cmdutil.Table
+	var full, short terminal.Table
 	full.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
 	short.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
 	for _, p := range peers {
@@ -131,7 +132,7 @@ func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked m
 	fitted(out, full, short, "AGENT", "PING", "HEARD", "ADDRESS", "TIP").Print(out, "")
 	for _, p := range peers {
 		if p.Note != "" {
-			cmdutil.Wrap(out, "", rpc.Clean(p.ID)+" "+rpc.Clean(p.Note))
+			terminal.Wrap(out, "", rpc.Clean(p.ID)+" "+rpc.Clean(p.Note))
 		}
 	}
 }
@@ -150,7 +151,7 @@ func sayBans(out io.Writer, bans []rpc.Ban, names cmdutil.PeerNames) {
 		fmt.Fprintln(out, "no bans")
 		return
 	}
-	var t cmdutil.Table
+	var t terminal.Table
 	t.Row("BANNED", "FOR", "LEFT", "WHY")
 	for _, b := range bans {
 		why := cmp.Or(rpc.Clean(b.Reason), "manual")

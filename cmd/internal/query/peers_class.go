@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/rpc"
@@ -38,7 +39,7 @@ func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
 		return
 	}
 	slices.SortStableFunc(offering, func(a, b rpc.Classmate) int { return cmp.Compare(a.Name, b.Name) })
-	var full, short cmdutil.Table
+	var full, short terminal.Table
 	full.Row("PAY AS", "NAME", "ID", "OFFERS", "")
 	short.Row("PAY AS", "NAME", "ID", "OFFERS", "")
 	for _, n := range offering {
@@ -48,7 +49,7 @@ func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
 	}
 	fitted(out, full, short, "OFFERS", "NAME").Print(out, "")
 	if i := slices.IndexFunc(offering, func(n rpc.Classmate) bool { return n.Self }); i >= 0 && class.IsNameTaken(&offering[i]) {
-		cmdutil.Wrap(out, "", describeTakenName(env, &offering[i]))
+		terminal.Wrap(out, "", describeTakenName(env, &offering[i]))
 	}
 	fmt.Fprintln(out)
 }

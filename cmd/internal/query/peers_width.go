@@ -5,18 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/hostport"
 )
 
 // fitted returns the full table if it fits the terminal, or if out is not a terminal. Otherwise, it returns the short
 // table, and drops the optional columns in the given order until that fits.
-func fitted(out io.Writer, full, short cmdutil.Table, optional ...string) cmdutil.Table {
-	if cmdutil.Fits(out, tableText(full)) {
+func fitted(out io.Writer, full, short terminal.Table, optional ...string) terminal.Table {
+	if terminal.Fits(out, tableText(full)) {
 		return full
 	}
 	for _, heading := range optional {
-		if cmdutil.Fits(out, tableText(short)) {
+		if terminal.Fits(out, tableText(short)) {
 			break
 		}
 		column := slices.Index(short[0], heading)
@@ -27,7 +27,7 @@ func fitted(out io.Writer, full, short cmdutil.Table, optional ...string) cmduti
 	return short
 }
 
-func tableText(t cmdutil.Table) string {
+func tableText(t terminal.Table) string {
 	var text strings.Builder
 	t.Print(&text, "")
 	return text.String()

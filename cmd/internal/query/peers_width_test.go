@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
 )
@@ -23,11 +24,11 @@ func TestPeersFitTerminal(t *testing.T) {
 		80:  {"peer:" + name, "…ABCDEFGH", "(not heard now)", "TIP", "192.168.178.123:20421"},
 		60:  {"peer:" + name, "…ABCDEFGH", "HEIGHT"},
 	} {
-		out, names := &cmdutil.OutputBuffer{Width: width}, cmdutil.PeerNames{id: name}
+		out, names := &terminal.OutputBuffer{Width: width}, cmdutil.PeerNames{id: name}
 		sayClass(nil, out, class)
 		sayPeers(out, []rpc.Peer{peer}, names, nil)
 		sayUnreached(out, []rpc.AddedNode{{Address: at + "/p2p/" + id}}, names)
-		if !cmdutil.Fits(out, out.String()) {
+		if !terminal.Fits(out, out.String()) {
 			t.Errorf("too wide for %d columns:\n%s", width, out)
 		}
 		for _, text := range want {
@@ -63,7 +64,7 @@ func TestPeersMarksTipsOnForks(t *testing.T) {
 		peers = append(peers, rpc.Peer{ID: o.Peer, Tip: o.Tip, Height: o.Height, Address: "/ip4/192.168.178.123/tcp/20421"})
 	}
 	for _, width := range []int{0, 80, 50} {
-		out := &cmdutil.OutputBuffer{Width: width}
+		out := &terminal.OutputBuffer{Width: width}
 		sayPeers(out, peers, nil, forkedPeers(&a))
 		rows := strings.Split(out.String(), "\n")[1:]
 		for i := range peers {

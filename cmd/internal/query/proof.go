@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/internal/english"
@@ -333,7 +334,7 @@ func walkHeaders(p *chain.Params, headers io.Reader, block chain.Hash) (tip chai
 
 func (v *proofVerdict) print(out io.Writer) {
 	fmt.Fprintf(out, "valid: %s deep in these headers, at height %d\n", english.Plural(int(v.Depth), "block", "blocks"), v.Height)
-	var t cmdutil.Table
+	var t terminal.Table
 	for _, id := range v.Txs {
 		t.Row("transaction", id)
 	}
@@ -343,7 +344,7 @@ func (v *proofVerdict) print(out io.Writer) {
 	t.Row("in block", v.Block)
 	t.Row("tip", v.Tip)
 	t.Print(out, "  ")
-	genesis := cmdutil.AbbreviateFor(out, v.Genesis.String())
+	genesis := terminal.AbbreviateFor(out, v.Genesis.String())
 	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", genesis, workWords(v.Work))
 	for _, r := range v.Risk {
 		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/converge/verdict"
 	"cairn/rpc"
 )
@@ -183,10 +184,10 @@ func TestTxFitsTerminalWithWholeAddressOfStranger(t *testing.T) {
 			{Value: 1_234_512_345_678, Script: rpc.Script{Address: stranger}}, {Value: 1, Label: "you", Script: rpc.Script{Address: own}},
 		},
 	}}
-	terminal := &cmdutil.OutputBuffer{Width: 80}
-	view.print(terminal)
-	text := terminal.String()
-	if strings.Count(text, "\n") > 23 || !cmdutil.Fits(terminal, text) ||
+	screen := &terminal.OutputBuffer{Width: 80}
+	view.print(screen)
+	text := screen.String()
+	if strings.Count(text, "\n") > 23 || !terminal.Fits(screen, text) ||
 		!strings.Contains(text, stranger+"  12345.12345678\n") || !strings.Contains(text, "\nyou …"+own[len(own)-5:]) {
 		t.Error(text)
 	}

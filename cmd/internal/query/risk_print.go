@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 )
@@ -17,14 +17,14 @@ func (r *risk) print(out io.Writer) {
 	for _, w := range r.Wait {
 		fmt.Fprintf(out, "  with %s of the mining: %s\n", valuetext.FormatChance(w.Adversary), w.describe())
 	}
-	cmdutil.WrapNote(out, "", r.describeFalseTimes())
+	terminal.WrapNote(out, "", r.describeFalseTimes())
 	fmt.Fprintln(out)
 	r.table().Print(out, "")
 	fmt.Fprintln(out)
-	cmdutil.Wrap(out, "", "These figures assume that the network is not split. `cairn risk --help` describes the attacks, "+
+	terminal.Wrap(out, "", "These figures assume that the network is not split. `cairn risk --help` describes the attacks, "+
 		"and the other assumptions.")
-	cmdutil.Wrap(out, "delay: ", r.Delay.describe())
-	cmdutil.Wrap(out, "stale blocks: ", r.Stale.describe())
+	terminal.Wrap(out, "delay: ", r.Delay.describe())
+	terminal.Wrap(out, "stale blocks: ", r.Stale.describe())
 }
 
 func (w riskWait) describe() string {
@@ -63,8 +63,8 @@ func (r *risk) describeFalseTimes() string {
 var tableDepths = []int{1, 3, 6, 10, 20, 30, 60}
 
 // table returns a table of the risks. It has a row for each depth, and two columns for each attacker.
-func (r *risk) table() cmdutil.Table {
-	var t cmdutil.Table
+func (r *risk) table() terminal.Table {
+	var t terminal.Table
 	head, under := []any{"RISK AT"}, []any{"DEPTH"}
 	for _, w := range r.Wait {
 		head = append(head, "with "+valuetext.FormatChance(w.Adversary), "")

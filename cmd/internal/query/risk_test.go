@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -117,7 +118,7 @@ func TestRiskBeginsWithAdviceAndFitsTerminal(t *testing.T) {
 	testenv.SkipIfShort(t)
 	const rows = 24 // the last one has the next prompt
 	const advice = "For a risk below 0.1 %, against an attacker\n  with 10 % of the mining: wait for depth 7 (6 against the plain attack)\n"
-	text := cmdutil.FitLines(&cmdutil.OutputBuffer{Width: 80}, runRisk(t).Out)
+	text := terminal.FitLines(&terminal.OutputBuffer{Width: 80}, runRisk(t).Out)
 	if !strings.HasPrefix(text, advice) || strings.Count(text, "\n") >= rows {
 		t.Error(text)
 	}

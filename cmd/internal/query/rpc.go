@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -59,7 +60,7 @@ func RPCCommand() *cobra.Command {
 			if err != nil {
 				return explainBrokenJSON(err, args[1:])
 			}
-			return env.Show(raw, func(out io.Writer) { sayRaw(cmdutil.Verbatim(out), raw) })
+			return env.Show(raw, func(out io.Writer) { sayRaw(terminal.Verbatim(out), raw) })
 		}),
 	})
 	return cmdutil.RefuseNegative(cmd, "%q looks like a flag: put -- before arguments that begin with -")
@@ -94,5 +95,5 @@ func sayRaw(out io.Writer, raw json.RawMessage) {
 		fmt.Fprintln(out, s)
 		return
 	}
-	_ = cmdutil.WriteJSON(out, raw, "  ") // cannot fail, because out is a buffer and raw is valid JSON
+	_ = terminal.WriteJSON(out, raw, "  ") // cannot fail, because out is a buffer and raw is valid JSON
 }

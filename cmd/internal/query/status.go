@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/english"
@@ -34,7 +35,7 @@ func StatusCommand() *cobra.Command {
 // sayStatus prints the node's status: its chain, its mining, and then the rows for operators. Problems come last, above
 // the prompt, where they never scroll out of sight.
 func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
-	var t cmdutil.Table
+	var t terminal.Table
 	addChainRows(out, &t, s)
 	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, valuetext.Unless(s.Active, ", disconnected")))
 	t.Row("mempool", fmt.Sprintf("%s, %d bytes", english.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
@@ -43,11 +44,11 @@ func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	addAddressRows(env, &t)
 	AddProblemRows(env, &t, s)
 	t.Print(out, "")
-	cmdutil.WrapNote(out, "", s.FinalityNote)
+	terminal.WrapNote(out, "", s.FinalityNote)
 }
 
 // AddProblemRows adds the node's warnings to a table, and the reason why it makes no progress.
-func AddProblemRows(env *cmdutil.Env, t *cmdutil.Table, s *rpc.Status) {
+func AddProblemRows(env *cmdutil.Env, t *terminal.Table, s *rpc.Status) {
 	for _, warning := range OtherWarnings(env, s) {
 		t.Row("warning", warning)
 	}
@@ -56,26 +57,26 @@ func AddProblemRows(env *cmdutil.Env, t *cmdutil.Table, s *rpc.Status) {
 	}
 }
 
-func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
+func addChainRows(out io.Writer, t *terminal.Table, s *rpc.Status) {
 	t.Row("network", s.Network)
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
-	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.AbbreviateFor(out, s.Tip.String()), valuetext.FormatTime(s.Time)))
+	t.Row("tip", fmt.Sprintf("%s, of %s", terminal.AbbreviateFor(out, s.Tip.String()), valuetext.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
 		rule := fmt.Sprintf("%d of these validators must vote: %s", f.Quorum, english.List(f.Validators))
 		if len(f.Validators) == 1 {
 			rule = OnlyValidator(f.Validators[0])
 		}
-		t.Row("final", cmdutil.AbbreviateFor(out, fmt.Sprintf("height %d, block %v", f.Final.Height, f.Final.Block)))
+		t.Row("final", terminal.AbbreviateFor(out, fmt.Sprintf("height %d, block %v", f.Final.Height, f.Final.Block)))
 		t.Row("votes", rule)
 	}
 	t.Row("work", workWords(s.Work)+" in total")
 	t.Row("reorgs", reorgWords(&s.Reorgs))
 }
 
-func addOperatorRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
+func addOperatorRows(out io.Writer, t *terminal.Table, s *rpc.Status) {
 	id := rpc.Clean(s.ID)
 	if len(s.Listen) > 0 { // each address ends with the whole id
-		id = cmdutil.AbbreviateFor(out, id)
+		id = terminal.AbbreviateFor(out, id)
 	}
 	t.Row("node", fmt.Sprintf("%s, version %s, up %s", id, rpc.Clean(s.Version),
 		valuetext.FormatDuration(time.Duration(s.Uptime)*time.Second)))
@@ -90,7 +91,7 @@ func addOperatorRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 
 // addAddressRows adds the node's RPC address, and the link to its web page. The link contains a secret, and is
 // omitted if neither the cookie file nor the node provides that.
-func addAddressRows(env *cmdutil.Env, t *cmdutil.Table) {
+func addAddressRows(env *cmdutil.Env, t *terminal.Table) {
 	addr, auth, err := env.Target().Endpoint()
 	if err != nil {
 		return
@@ -119,7 +120,7 @@ func syncWords(s *rpc.Status) string {
 const sayDueFrom = 100
 
 // AddMiningRows adds rows to a table about each source of the node's blocks, and about their rewards and share.
-func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
+func AddMiningRows(env *cmdutil.Env, t *terminal.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
 	if (m.IsPaused() && m.Pause.Cause != "") || m.Pause.Is(stall.PausePayeeGone) {
 		t.Row("", env.MessageOfNode(rpc.Clean(m.Pause.Cause), ""))
@@ -141,7 +142,7 @@ func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, mine
 
 // addFoundRows adds the blocks of the built-in miner. It also counts those of other sources, so that the rows add up to
 // those of addOwnBlockRows.
-func addFoundRows(t *cmdutil.Table, m *rpc.MiningStatus) {
+func addFoundRows(t *terminal.Table, m *rpc.MiningStatus) {
 	found := english.Plural(int(m.Found), "block", "blocks")
 	if m.ExpectedBlocks > 0 || m.Found == 0 { // blocks without an expectation mean that the node does not report it
 		found += fmt.Sprintf(" (%.1f with average luck)", m.ExpectedBlocks)
@@ -155,7 +156,7 @@ func addFoundRows(t *cmdutil.Table, m *rpc.MiningStatus) {
 	}
 }
 
-func addOwnBlockRows(t *cmdutil.Table, own *rpc.OwnBlocks) {
+func addOwnBlockRows(t *terminal.Table, own *rpc.OwnBlocks) {
 	if own.OnChain+own.Stale == 0 {
 		return
 	}
@@ -166,7 +167,7 @@ func addOwnBlockRows(t *cmdutil.Table, own *rpc.OwnBlocks) {
 	}
 }
 
-func addStratumRows(t *cmdutil.Table, s *rpc.StratumStatus) {
+func addStratumRows(t *terminal.Table, s *rpc.StratumStatus) {
 	t.Row("stratum", fmt.Sprintf("%s, %s, %s, %s%s; shares: %s", s.Listen, english.Plural(s.Connections, "connection", "connections"),
 		valuetext.FormatHashRate(s.Hashrate), foundWords(s.Found, s.Lost, "lost"), expectedWords(s.Expected), shareWords(s.Shares)))
 	for _, w := range busiest(s.Workers) {
@@ -281,7 +282,7 @@ func TipsCommand() *cobra.Command {
 func sayTips(out io.Writer, tips []rpc.Tip) {
 	now := time.Now()
 	zone := time.FixedZone(now.Zone())
-	var l cmdutil.List
+	var l terminal.List
 	l.Row("HEIGHT", "STATUS", "BRANCH", "WORK", valuetext.LocalTime("TIME", now), "BLOCK")
 	for _, tip := range tips {
 		at := time.Unix(int64(tip.Time), 0).In(zone)

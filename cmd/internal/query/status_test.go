@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/node/finality"
 	"cairn/rpc"
 )
@@ -22,7 +23,7 @@ func TestStatusBeginsWithChainAndWrapsNoRow(t *testing.T) {
 			Own: rpc.OwnBlocks{OnChain: 12_222, Stale: 123, Rewards: 61_110_000_010_000, Recent: 119, Window: 120},
 		},
 	}
-	out := &cmdutil.OutputBuffer{Width: 80}
+	out := &terminal.OutputBuffer{Width: 80}
 	sayStatus(cmdutil.NewEnv(cmdtest.Tree()), out, s)
 	var labels []string
 	for line := range strings.Lines(out.String()) {

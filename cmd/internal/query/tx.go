@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
@@ -135,12 +136,12 @@ func (v *txView) print(out io.Writer) {
 	s.printParties(out)
 	s.printVerdict(out, "", v.known != nil && v.known.State == txstate.Returned)
 	if v.known != nil {
-		cmdutil.WrapNote(out, "", v.stallNote)
-		cmdutil.WrapNote(out, "", v.Convergence.FinalityNote)
+		terminal.WrapNote(out, "", v.stallNote)
+		terminal.WrapNote(out, "", v.Convergence.FinalityNote)
 		fmt.Fprintln(out)
 		sayAgreement(out, v.Convergence, *v.Verdict)
 		if s.reason() == "" { // it is about the nodes, and the verdict omits it
-			cmdutil.WrapNote(out, "", cmdutil.AbbreviateFor(out, rpc.Clean(v.known.Reason)))
+			terminal.WrapNote(out, "", terminal.AbbreviateFor(out, rpc.Clean(v.known.Reason)))
 		}
 	}
 	fmt.Fprintln(out)
@@ -151,7 +152,7 @@ func (v *txView) print(out io.Writer) {
 	}
 }
 
-func (v *txView) details(out io.Writer) (t cmdutil.Table) {
+func (v *txView) details(out io.Writer) (t terminal.Table) {
 	t.Row("id", v.ID)
 	tx := v.Tx
 	if tx == nil {
@@ -159,7 +160,7 @@ func (v *txView) details(out io.Writer) (t cmdutil.Table) {
 	}
 	place := "none on the best chain"
 	if tx.Block != nil && tx.Height != nil {
-		place = fmt.Sprintf("%s at height %d", cmdutil.AbbreviateFor(out, tx.Block.String()), *tx.Height)
+		place = fmt.Sprintf("%s at height %d", terminal.AbbreviateFor(out, tx.Block.String()), *tx.Height)
 		if tx.Active != nil && !*tx.Active {
 			place += ", off the best chain"
 		}
@@ -177,7 +178,7 @@ func (v *txView) details(out io.Writer) (t cmdutil.Table) {
 
 // coinTable lists the inputs and outputs. A recipient without a name has its whole address also on a terminal, because
 // the user can check nothing else.
-func coinTable(out io.Writer, tx *rpc.Tx) (t cmdutil.Table) {
+func coinTable(out io.Writer, tx *rpc.Tx) (t terminal.Table) {
 	owner := func(address string) string { return strings.TrimSpace(rpc.Clean(tx.NameOf(address)) + " " + address) }
 	t.Row("FROM", "CRN")
 	for _, in := range tx.Inputs {
@@ -186,14 +187,14 @@ func coinTable(out io.Writer, tx *rpc.Tx) (t cmdutil.Table) {
 			t.Row("newly mined", "")
 		case in.Tx != nil && in.Index != nil && in.Value != nil:
 			coin := fmt.Sprintf("%s, output %d of %v", owner(in.Address), *in.Index, in.Tx)
-			t.Row(cmdutil.AbbreviateFor(out, coin), in.Value.Text())
+			t.Row(terminal.AbbreviateFor(out, coin), in.Value.Text())
 		}
 	}
 	t.Row("TO", "")
 	for _, o := range tx.Outputs {
 		to := o.Script.Address
 		if tx.NameOf(to) != "" {
-			to = cmdutil.AbbreviateFor(out, owner(to))
+			to = terminal.AbbreviateFor(out, owner(to))
 		}
 		t.Row(to, o.Value.Text())
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -104,8 +105,8 @@ func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	}
 	w.printPlace(out)
 	if w.Result == pending {
-		cmdutil.WrapNote(out, "  ", cmp.Or(w.claim.Note, w.voteNote()))
+		terminal.WrapNote(out, "  ", cmp.Or(w.claim.Note, w.voteNote()))
 	}
-	cmdutil.WrapNote(out, "  ", w.received)
-	cmdutil.WrapNote(out, "  ", cmdutil.AbbreviateFor(out, w.Reason))
+	terminal.WrapNote(out, "  ", w.received)
+	terminal.WrapNote(out, "  ", terminal.AbbreviateFor(out, w.Reason))
 }

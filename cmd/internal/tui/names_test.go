@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/rpc"
@@ -34,7 +35,7 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "node1 2 (this node), node2 2, node3 0, …")
 	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: cmdutil.NamesOf(&a)}
 	var line strings.Builder
-	c.print(&line, cmdutil.Abbreviate)
+	c.print(&line, terminal.Abbreviate)
 	if !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {
 		t.Errorf("%s, %+v", line.String(), c.Nodes)
 	}

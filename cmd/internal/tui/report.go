@@ -14,6 +14,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
@@ -237,10 +238,10 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 		final = fmt.Sprintf("  final %d", *c.FinalHeight)
 	}
 	fmt.Fprintln(out, abbreviate(fmt.Sprintf("%s  height %d %v%s  %s  %d waiting", at, c.Height, c.Tip, final, peersWords(c), c.Waiting)))
-	cmdutil.WrapNote(out, indent+"  ", c.networkNews)
-	cmdutil.WrapNote(out, indent+"  ", c.stallNews)
-	cmdutil.WrapNote(out, indent+"  ", c.killedNews)
-	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
+	terminal.WrapNote(out, indent+"  ", c.networkNews)
+	terminal.WrapNote(out, indent+"  ", c.stallNews)
+	terminal.WrapNote(out, indent+"  ", c.killedNews)
+	terminal.WrapNote(out, indent+"  ", c.finalityNews)
 	if c.Undone > 0 {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, english.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
@@ -250,7 +251,7 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 	for _, tx := range c.Txs {
 		tx.print(out, indent, c.names, abbreviate)
 	}
-	cmdutil.WrapNote(out, indent+"  ", c.summary)
+	terminal.WrapNote(out, indent+"  ", c.summary)
 }
 
 func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames, abbreviate func(string) string) {
@@ -265,7 +266,7 @@ func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames, a
 	already := valuetext.Unless(!w.Already, "already "+outcome+" at the start")
 	alone := valuetext.Unless(!w.Verdict.Alone, outcome+" on this node only")
 	for _, more := range []string{w.title, abbreviate(w.Reason), w.claim.Remark(), alone, already} {
-		cmdutil.WrapNote(out, indent+"    ", more)
+		terminal.WrapNote(out, indent+"    ", more)
 	}
 }
 

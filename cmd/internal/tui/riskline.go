@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/converge"
 	"cairn/converge/verdict"
 )
@@ -44,7 +44,7 @@ func (s *scene) whyNoRisk(tx *sceneTx) string {
 	case v.Doubt != "":
 		return capitalise(strings.Replace(v.Doubt, ":", " for "+route+":", 1))
 	case tx.hasLeftMempool():
-		return route + " is " + cmdutil.Abbreviate(tx.Reason)
+		return route + " is " + terminal.Abbreviate(tx.Reason)
 	case own.Depth.N == converge.Off: // the verdict has no note if only other nodes have received the payment
 		return route + " is excluded on this node, whose chain has a rival"
 	case own.Depth.Known && own.Depth.N == 0:

@@ -8,7 +8,7 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 )
 
@@ -100,8 +100,8 @@ func (s *screen) wrap(indent, text string) (lines []string) {
 	if text == "" {
 		return nil
 	}
-	p := &cmdutil.OutputBuffer{Width: s.width}
-	cmdutil.Wrap(p, indent, text)
+	p := &terminal.OutputBuffer{Width: s.width}
+	terminal.Wrap(p, indent, text)
 	for line := range strings.SplitSeq(strings.TrimRight(p.String(), "\n"), "\n") {
 		lines = append(lines, breakLine(line, s.width)...)
 	}

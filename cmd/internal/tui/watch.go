@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -56,7 +57,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	search, err := env.NewAwaitedIDs(args, func(note string) { // also with --json, which prints nothing until all ids are found
-		fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, cmdutil.Printable(note)))
+		fmt.Fprintln(env.Err, terminal.FitLines(env.Err, terminal.Printable(note)))
 	})
 	if err != nil {
 		return err
@@ -83,7 +84,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	if o.lines || !onScreen(env) {
 		return reportNode(env, until, ids)
 	}
-	if keys, _ := env.Terminal(); o.until > 0 && cmdutil.TypedAhead(keys) { // the screen would take it for keys
+	if keys, _ := env.Terminal(); o.until > 0 && terminal.TypedAhead(keys) { // the screen would take it for keys
 		fmt.Fprintln(env.Err, "printing lines instead of the live screen, so that the shell gets what you have typed ahead")
 		return reportNode(env, until, ids)
 	}
@@ -116,11 +117,11 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 	defer down()
 	err := r.run(env.Context(), func(c *change) error {
 		if env.JSON {
-			return cmdutil.WriteJSON(env.Out, c, "")
+			return terminal.WriteJSON(env.Out, c, "")
 		}
 		var b bytes.Buffer
-		c.print(&b, func(text string) string { return cmdutil.AbbreviateFor(env.Out, text) })
-		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
+		c.print(&b, func(text string) string { return terminal.AbbreviateFor(env.Out, text) })
+		_, err := io.WriteString(env.Out, terminal.Printable(b.String()))
 		return err
 	})
 	if note := r.until.earlyNote(); note != "" && !until.named {
@@ -132,7 +133,7 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 // onScreen reports whether the command shows the live screen, which requires an interactive terminal.
 func onScreen(env *cmdutil.Env) bool {
 	_, keys := env.Terminal()
-	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON
+	return keys && terminal.IsTerminal(env.Out) && !terminal.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON
 }
 
 // labToWatch returns the running lab, and selects its first running node, if the user has selected no node and the

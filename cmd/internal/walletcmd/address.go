@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -41,7 +42,7 @@ func (o *addressOptions) run(env *cmdutil.Env, _ []string) error {
 	if err := env.ShowDone(result, func(out io.Writer) { fmt.Fprintln(out, result.Address) }); err != nil {
 		return err
 	}
-	if !o.fresh && !env.JSON && result.Address != result.first && cmdutil.IsTerminal(env.Out) {
+	if !o.fresh && !env.JSON && result.Address != result.first && terminal.IsTerminal(env.Out) {
 		fmt.Fprintf(env.Err, "A payment by name goes to another address, the wallet's first one:\n  %s\n", result.first)
 	}
 	return nil
@@ -87,9 +88,9 @@ func sayWhereAddressBelongs(env *cmdutil.Env, p *chain.Params) {
 		return
 	}
 	own.Params = p
-	fmt.Fprintf(env.Err, "This address is for %s only. You have nodes on other networks too:\n", cmdutil.Printable(target.Describe(own)))
+	fmt.Fprintf(env.Err, "This address is for %s only. You have nodes on other networks too:\n", terminal.Printable(target.Describe(own)))
 	for _, n := range others {
-		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("  for %s, add%s", target.Describe(n), t.FlagsFor(n))))
+		fmt.Fprintln(env.Err, terminal.Printable(fmt.Sprintf("  for %s, add%s", target.Describe(n), t.FlagsFor(n))))
 	}
 }
 

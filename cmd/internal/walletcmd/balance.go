@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -119,7 +120,7 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 }
 
 func (b *balance) print(out io.Writer) {
-	var t cmdutil.Table
+	var t terminal.Table
 	spendable := "in blocks, can be spent now"
 	if b.Incomplete != "" {
 		spendable = "may be out of date or incomplete: " + b.Incomplete
@@ -133,7 +134,7 @@ func (b *balance) print(out io.Writer) {
 	t.Row("total", inCRN(b.Total), fmt.Sprintf("on %s at height %d", b.Network, b.Height))
 	alignAmounts(t, 1)
 	t.Print(out, "")
-	cmdutil.WrapNote(out, "", b.FinalityNote)
+	terminal.WrapNote(out, "", b.FinalityNote)
 	if b.dust.Coins > 0 {
 		fmt.Fprintf(out, "of the spendable coins, `cairn send` does not spend %v\n", b.dust)
 	}
@@ -142,7 +143,7 @@ func (b *balance) print(out io.Writer) {
 func inCRN(a rpc.Amount) string { return a.Text() + " CRN" }
 
 // alignAmounts aligns the amounts in a column of the rows at their decimal points.
-func alignAmounts(rows cmdutil.Table, column int) {
+func alignAmounts(rows terminal.Table, column int) {
 	whole := func(row []string) int { return strings.IndexAny(row[column]+" ", ". ") }
 	width := 0
 	for _, row := range rows {

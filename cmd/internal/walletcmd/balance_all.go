@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/neighbour"
 	"cairn/rpc"
@@ -91,7 +92,7 @@ func showAll(env *cmdutil.Env, gap uint32) error {
 		}
 		printBalances(out, rows)
 		if hint := labHint(env); hint != "" && len(clients) == 0 {
-			cmdutil.Wrap(out, "", hint)
+			terminal.Wrap(out, "", hint)
 		}
 	})
 }
@@ -180,7 +181,7 @@ func labHint(env *cmdutil.Env) string {
 }
 
 func printBalances(out io.Writer, rows []nodeBalance) {
-	t := cmdutil.Table{{"NODE", "TOTAL CRN", "SPENDABLE", "IMMATURE", "WAITING", "STATE"}}
+	t := terminal.Table{{"NODE", "TOTAL CRN", "SPENDABLE", "IMMATURE", "WAITING", "STATE"}}
 	for _, r := range rows {
 		b := r.balance
 		if b == nil {
@@ -195,13 +196,13 @@ func printBalances(out io.Writer, rows []nodeBalance) {
 	t.Print(out, "")
 	for _, r := range rows {
 		if r.balance != nil && r.balance.Incomplete != "" {
-			cmdutil.Wrap(out, "", fmt.Sprintf("the balance of %s may be out of date or incomplete: %s", r.Name, r.balance.Incomplete))
+			terminal.Wrap(out, "", fmt.Sprintf("the balance of %s may be out of date or incomplete: %s", r.Name, r.balance.Incomplete))
 		}
 	}
 	i := slices.IndexFunc(rows, func(r nodeBalance) bool { return r.Unknown == noReader })
 	if i >= 0 && rows[i].node.Kind != localnode.InLab {
 		start := target.StartCommand(rows[i].node)
-		cmdutil.Wrap(out, "", fmt.Sprintf("to see the balance of %s, run `%s`", rows[i].Name, start))
+		terminal.Wrap(out, "", fmt.Sprintf("to see the balance of %s, run `%s`", rows[i].Name, start))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
@@ -356,7 +357,7 @@ func (r *replacementResult) print(out io.Writer) {
 	default:
 		fmt.Fprintf(out, "%s %v\n  by %v\n", action, r.Replaces, r.ID)
 	}
-	var t cmdutil.Table
+	var t terminal.Table
 	switch paid := inCRN(r.Amount - r.toSelf); {
 	case len(r.payees) > 1:
 		r.payees.print(out)

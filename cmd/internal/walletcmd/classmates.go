@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -159,7 +160,7 @@ func (c *classPayment) recipient() (name, address string) {
 
 // printList lists the nodes that peer:all pays, and those that it leaves out.
 func (c *classPayment) printList(out io.Writer, each rpc.Amount) {
-	var paid, others cmdutil.Table
+	var paid, others terminal.Table
 	for _, n := range c.Peers {
 		paid.Row(describeClassmate(&n), n.Address)
 	}

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
@@ -147,8 +148,8 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 			markPartialRun(folded)
 		}
 		sayHistory(out, folded)
-		cmdutil.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
-		cmdutil.WrapNote(out, "", omissionNote(h))
+		terminal.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
+		terminal.WrapNote(out, "", omissionNote(h))
 		query.PrintStall(env, v.Node, out)
 	})
 }

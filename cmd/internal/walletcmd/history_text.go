@@ -9,8 +9,8 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/internal/english"
@@ -21,7 +21,7 @@ func sayHistory(out io.Writer, entries []*historyEntry) {
 	if len(entries) == 0 {
 		return
 	}
-	var l cmdutil.List
+	var l terminal.List
 	date, why := entries[0].date(), ""
 	l.Note("", date)
 	l.Row("TIME", "WHAT", "CRN", "STATE", "RISK", "ID")
@@ -59,7 +59,7 @@ func (e *historyEntry) what() string {
 // hasPartyInRow reports whether the entry has a single party, whose name leaves the row within 80 columns.
 func (e *historyEntry) hasPartyInRow() bool {
 	const room = 20
-	return len(e.parties) == 1 && lipgloss.Width(cmdutil.Printable(cmdutil.Abbreviate(e.parties[0].String()))) <= room
+	return len(e.parties) == 1 && lipgloss.Width(terminal.Printable(terminal.Abbreviate(e.parties[0].String()))) <= room
 }
 
 // amount returns what the wallet has received or its payees have got, with a sign. For a payment to this wallet, it is
@@ -117,28 +117,28 @@ func (e *historyEntry) riskOfRun() string {
 
 // addParties adds a line for each party. A terminal gets only the first maxParties, so that a payment to a long list
 // does not hide the other entries.
-func (e *historyEntry) addParties(out io.Writer, l *cmdutil.List) {
+func (e *historyEntry) addParties(out io.Writer, l *terminal.List) {
 	const maxParties = 20
 	for i, p := range e.parties {
-		if more := len(e.parties) - i; i == maxParties && more > 1 && cmdutil.Width(out) > 0 {
+		if more := len(e.parties) - i; i == maxParties && more > 1 && terminal.Width(out) > 0 {
 			l.Note("  ", fmt.Sprintf("and %d more, which a pipe or --json lists", more))
 			return
 		}
-		l.Note("  ", cmdutil.AbbreviateFor(out, p.String()+p.details))
+		l.Note("  ", terminal.AbbreviateFor(out, p.String()+p.details))
 	}
 }
 
 // addNotes adds the lines below the entry's row.
-func (e *historyEntry) addNotes(out io.Writer, l *cmdutil.List) {
+func (e *historyEntry) addNotes(out io.Writer, l *terminal.List) {
 	if !e.hasPartyInRow() {
 		e.addParties(out, l)
 	}
-	l.Note(cmdutil.MemoLabel, e.Memo)
+	l.Note(terminal.MemoLabel, e.Memo)
 	switch {
 	case e.Fate == txstate.Confirmed && e.Undone > 0:
 		l.Note("  ", "included again after a reorganisation")
 	case e.Fate != txstate.Confirmed && e.Fate != txstate.Waiting:
-		l.Note("  ", cmdutil.AbbreviateFor(out, e.state.String()))
+		l.Note("  ", terminal.AbbreviateFor(out, e.state.String()))
 	}
 	if e.isPart {
 		l.Note("  ", fmt.Sprintf("at least this much: the sum has only the newest %d of these rewards", e.rewards+1))

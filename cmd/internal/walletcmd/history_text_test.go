@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
 	"cairn/rpc"
@@ -59,7 +59,7 @@ TIME      WHAT                  CRN              STATE       RISK      ID
 20:37:31  to ben                    -1           8 deep      0.0067 %  …00000000
 20:37:31  to ben                    -1           conflicted            …00000000
   conflicted: payment …00000000, which is in a block, spends the same coin
-20:37:31  to ` + cmdutil.Abbreviate(address) + `                 -1           9 deep      0.0023 %  …00000000
+20:37:31  to ` + terminal.Abbreviate(address) + `                 -1           9 deep      0.0023 %  …00000000
 20:37:31  to this wallet            -0.00000224  9 deep      0.0023 %  …00000000
   included again after a reorganisation
 20:37:31  sent                      -2           10 deep     <0.001 %  …00000000
@@ -73,7 +73,7 @@ TIME      WHAT                  CRN              STATE       RISK      ID
 ` + entries[10].date() + `
 20:37:31  from peer:maximilian  +10000           12345 deep  <0.001 %  …00000000
 `
-	screen := &cmdutil.OutputBuffer{Width: 80}
+	screen := &terminal.OutputBuffer{Width: 80}
 	sayHistory(screen, entries)
 	if screen.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", screen, want)
@@ -89,7 +89,7 @@ func TestSayHistoryGivesOnlyAPipeTheAddressOfANamedPayee(t *testing.T) {
 	address := chain.Dev().FormatAddress(chain.Address{})
 	ben := party{role: "to", name: "ben (" + address + ")", details: ", 1 CRN"}
 	for width, want := range map[int]string{0: "to ben (" + address + ")  +0", 80: "to ben  +0"} {
-		out := &cmdutil.OutputBuffer{Width: width}
+		out := &terminal.OutputBuffer{Width: width}
 		sayHistory(out, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: []party{ben}}})
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("width %d:\n%s", width, out)
@@ -100,7 +100,7 @@ func TestSayHistoryGivesOnlyAPipeTheAddressOfANamedPayee(t *testing.T) {
 func TestSayHistoryListsAllPayeesOfALongListOnlyInAPipe(t *testing.T) {
 	parties := slices.Repeat([]party{{role: "to", name: "ben", details: ", 1 CRN"}}, 50)
 	for width, want := range map[int]int{0: 50, 80: 20} {
-		out := &cmdutil.OutputBuffer{Width: width}
+		out := &terminal.OutputBuffer{Width: width}
 		sayHistory(out, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: parties}})
 		if text := out.String(); strings.Count(text, "to ben") != want || strings.Contains(text, "and 30 more") != (width > 0) {
 			t.Errorf("width %d:\n%s", width, text)

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/wallet"
 )
@@ -77,7 +78,7 @@ func sayWallets(env *cmdutil.Env, out io.Writer, dir string, list, here []wallet
 	if len(list) == 0 {
 		fmt.Fprintf(out, "no wallet in %s: create one with `%s`\n", dir, env.ToSameNode("cairn wallet create"))
 	}
-	var t cmdutil.Table
+	var t terminal.Table
 	for _, w := range append(list, here...) {
 		keys := "keys unencrypted"
 		if w.Sealed {

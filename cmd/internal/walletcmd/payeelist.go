@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -35,7 +36,7 @@ func (list payeeList) String() string { return english.Plural(len(list), "payee"
 
 // print prints a row for each payee.
 func (list payeeList) print(out io.Writer) {
-	var t cmdutil.Table
+	var t terminal.Table
 	for _, p := range list {
 		t.Row(inCRN(p.Amount), cmp.Or(p.classmate, p.Name, p.To))
 	}

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -176,14 +177,14 @@ func (p *payment) print(out io.Writer) {
 		}
 	}
 	p.Payees.print(out)
-	var t cmdutil.Table
+	var t terminal.Table
 	name, address := p.recipient()
 	addAmountRows(&t, inCRN(p.Amount), name, address)
 	t.Row("fee", fmt.Sprintf("%s to the miner, for %d bytes%s", inCRN(p.Fee), p.Size, formatAncestorFee(p.AncestorFee)))
 	t.Row("change", inCRN(p.Change)+" back to this wallet")
 	t.Print(out, "  ")
 	if text := p.requestText(); text != "" {
-		cmdutil.Wrap(out, "  ", "requested as "+quote(text))
+		terminal.Wrap(out, "  ", "requested as "+quote(text))
 	}
 	if n := len(p.txs); n > 1 {
 		fmt.Fprintf(out, "  %d payments, because one can spend at most %d coins\n", n, p.Parts[0].Inputs)
@@ -201,7 +202,7 @@ func (p *payment) print(out io.Writer) {
 }
 
 // addAmountRows adds the rows that say how much a recipient gets. Its name or its address may be empty.
-func addAmountRows(t *cmdutil.Table, amount, name, address string) {
+func addAmountRows(t *terminal.Table, amount, name, address string) {
 	t.Row("amount", amount+valuetext.Unless(name == "", " to "+name))
 	if address != "" {
 		t.Row("address", address)

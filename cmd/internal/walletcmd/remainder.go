@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -61,10 +61,10 @@ func (r remainder) print(out io.Writer, name string) {
 		parts = append(parts, fmt.Sprintf("%v CRN in waiting payments", r.Unconfirmed.Text()))
 	}
 	if len(parts) > 0 {
-		cmdutil.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")
+		terminal.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")
 	}
 	if r.StillMining {
-		cmdutil.Wrap(out, "  ", "the node goes on mining for this wallet; to mine for the recipient, restart it with --mine-to "+
+		terminal.Wrap(out, "  ", "the node goes on mining for this wallet; to mine for the recipient, restart it with --mine-to "+
 			cmp.Or(name, "and the address that the recipient's `cairn wallet address` prints"))
 	}
 }

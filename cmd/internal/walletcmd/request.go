@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 )
 
@@ -63,7 +64,7 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) error {
 		URI string `json:"uri"`
 		invoice.Request
 	}{v.URI(), v}
-	qr := o.qr || cmdutil.IsTerminal(env.Out) && !cmdutil.LegacyLocale() // the code is drawn in UTF-8
+	qr := o.qr || terminal.IsTerminal(env.Out) && !terminal.LegacyLocale() // the code is drawn in UTF-8
 	return env.ShowDone(result, func(out io.Writer) { printRequest(out, result.URI, qr) })
 }
 

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/wallet"
 )
@@ -98,7 +99,7 @@ func promptForWords(env *cmdutil.Env) (text string, _ error) {
 			return text, nil
 		}
 		prompt = ""
-		if err == nil && cmdutil.TypedAhead(f) {
+		if err == nil && terminal.TypedAhead(f) {
 			continue
 		}
 		entered := parseBackupWords(text)

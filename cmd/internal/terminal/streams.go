@@ -1,4 +1,4 @@
-package cmdutil
+package terminal
 
 import (
 	"bytes"
@@ -21,9 +21,9 @@ const (
 	LastWrite = 2 * time.Second // maximum time to wait for blocked output before the program exits
 )
 
-// printer writes all output of the program, in a single goroutine. Output can be blocked, for example because the
+// A Printer writes all output of the program, in a single goroutine. Output can be blocked, for example because the
 // user has paused the terminal. Only this goroutine then has to wait.
-type printer struct {
+type Printer struct {
 	ctx context.Context // cancelled when a signal stops the program
 
 	mu      sync.Mutex
@@ -32,7 +32,7 @@ type printer struct {
 	dropped int       // number of lines that were dropped since the last report; guarded by mu
 	report  func(int) // called with the number of dropped lines once the queue is empty; guarded by mu
 	failing bool      // whether the last message could not be written, so that a report would be lost too; guarded by mu
-	// Whether flush waits no longer than LastWrite even if no signal has stopped the program (see Env.Unblock); guarded
+	// Whether Flush waits no longer than LastWrite even if no signal has stopped the program (see Unblocked); guarded
 	// by mu.
 	brief bool
 	idle  chan struct{} // closed when the queue becomes empty; nil if it is empty; guarded by mu
@@ -48,31 +48,32 @@ type chunk struct {
 // stream is an io.Writer that passes the text to a printer, which then writes it.
 type stream struct {
 	io.Writer
-	by    *printer
+	by    *Printer
 	waits bool // whether Write waits until the text has been written, which it does for results, but not for messages
 
 	verbatim bool // whether the stream carries data, to which TextForLocale must not be applied
 }
 
-func newPrinter(ctx context.Context) *printer {
-	p := &printer{ctx: ctx}
+// NewPrinter returns a Printer. ctx is cancelled when a signal stops the program.
+func NewPrinter(ctx context.Context) *Printer {
+	p := &Printer{ctx: ctx}
 	p.report = func(lines int) {
-		_, _ = fmt.Fprintln(p.messageWriter(os.Stderr), english.Plural(lines, "line was", "lines were"),
+		_, _ = fmt.Fprintln(p.MessageWriter(os.Stderr), english.Plural(lines, "line was", "lines were"),
 			"dropped, because output was blocked or failed")
 	}
 	return p
 }
 
-// messageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the
+// MessageWriter returns a stream for messages to the user, such as log messages. Writing to it never blocks: if the
 // queue or the disk is full, the text is dropped, and the dropped lines are counted.
-func (p *printer) messageWriter(w io.Writer) *stream { return &stream{Writer: w, by: p} }
+func (p *Printer) MessageWriter(w io.Writer) io.Writer { return &stream{Writer: w, by: p} }
 
-// resultWriter returns a stream for the results of commands. Writing to it blocks until the text has been written, and
+// ResultWriter returns a stream for the results of commands. Writing to it blocks until the text has been written, and
 // returns any error.
-func (p *printer) resultWriter(w io.Writer) *stream { return &stream{Writer: w, by: p, waits: true} }
+func (p *Printer) ResultWriter(w io.Writer) io.Writer { return &stream{Writer: w, by: p, waits: true} }
 
-// errPipe is returned if a result cannot be written because the program that reads it has exited, as head does.
-var errPipe = errors.New("the reader of the output has exited")
+// ErrPipe is returned if a result cannot be written because the program that reads it has exited, as head does.
+var ErrPipe = errors.New("the reader of the output has exited")
 
 // Write adds a text to the queue. If s.waits is set, Write returns only after the text has been written.
 func (s *stream) Write(text []byte) (int, error) {
@@ -88,7 +89,7 @@ func (s *stream) Write(text []byte) (int, error) {
 	s.by.enqueue(c)
 	err := s.by.awaitWritten(c.done)
 	if errors.Is(err, syscall.EPIPE) {
-		err = errPipe
+		err = ErrPipe
 	}
 	if err != nil {
 		return 0, err
@@ -97,7 +98,7 @@ func (s *stream) Write(text []byte) (int, error) {
 }
 
 // enqueue adds a chunk to the queue, and starts the goroutine that writes it, unless that is already running.
-func (p *printer) enqueue(c chunk) {
+func (p *Printer) enqueue(c chunk) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c.done == nil {
@@ -115,7 +116,7 @@ func (p *printer) enqueue(c chunk) {
 }
 
 // drainQueue writes the queued chunks until the queue is empty.
-func (p *printer) drainQueue() {
+func (p *Printer) drainQueue() {
 	for c, ok := p.dequeue(); ok; c, ok = p.dequeue() {
 		written, err := c.to.Write(c.text)
 		if c.done != nil {
@@ -127,7 +128,7 @@ func (p *printer) drainQueue() {
 }
 
 // countUnwritten records the result of writing a message. A reader that has exited misses no lines.
-func (p *printer) countUnwritten(rest []byte, err error) {
+func (p *Printer) countUnwritten(rest []byte, err error) {
 	if errors.Is(err, syscall.EPIPE) {
 		return
 	}
@@ -137,7 +138,7 @@ func (p *printer) countUnwritten(rest []byte, err error) {
 	p.dropped += bytes.Count(rest, []byte{'\n'})
 }
 
-func (p *printer) dequeue() (c chunk, ok bool) {
+func (p *Printer) dequeue() (c chunk, ok bool) {
 	p.mu.Lock()
 	if len(p.queue) == 0 && p.dropped > 0 && !p.failing {
 		lines, report := p.dropped, p.report
@@ -163,7 +164,7 @@ func (p *printer) dequeue() (c chunk, ok bool) {
 
 // awaitWritten waits until a result has been written, and returns any error. After a signal has stopped the program,
 // it waits no longer than LastWrite.
-func (p *printer) awaitWritten(done <-chan error) error {
+func (p *Printer) awaitWritten(done <-chan error) error {
 	select {
 	case err := <-done:
 		return err
@@ -177,9 +178,9 @@ func (p *printer) awaitWritten(done <-chan error) error {
 	}
 }
 
-// flush waits until all queued text has been written. After a signal has stopped the program, or after a call to
-// Unblock, flush waits no longer than LastWrite.
-func (p *printer) flush() {
+// Flush waits until all queued text has been written. After a signal has stopped the program, or after a call to
+// Unblocked, Flush waits no longer than LastWrite.
+func (p *Printer) Flush() {
 	p.mu.Lock()
 	idle, brief := p.idle, p.brief
 	p.mu.Unlock()
@@ -199,31 +200,32 @@ func (p *printer) flush() {
 	}
 }
 
-// Unblock ensures that blocked output does not stop a long-running command, such as a node. After the call, results
-// are queued like messages, and when the program exits, it waits for blocked output no longer than LastWrite.
-func (env *Env) Unblock() {
-	if s, ok := env.Out.(*stream); ok {
-		env.Out = s.by.messageWriter(s.Writer)
-		s.by.mu.Lock()
-		defer s.by.mu.Unlock()
-		s.by.brief = true
+// Unblocked returns a stream that queues the results for w like messages. From then on, the stream's Printer waits for
+// blocked output no longer than LastWrite. A writer that is no stream is returned as it is.
+func Unblocked(w io.Writer) io.Writer {
+	s, ok := w.(*stream)
+	if !ok {
+		return w
 	}
+	s.by.mu.Lock()
+	defer s.by.mu.Unlock()
+	s.by.brief = true
+	return s.by.MessageWriter(s.Writer)
 }
 
-// OnDropped sets the function that is called when lines have been dropped. The function receives their number.
-func (env *Env) OnDropped(report func(lines int)) {
-	if s, ok := env.Err.(*stream); ok {
+// OnDropped sets the function that is called when a stream's Printer has dropped lines. It receives their number.
+func OnDropped(w io.Writer, report func(lines int)) {
+	if s, ok := w.(*stream); ok {
 		s.by.mu.Lock()
 		defer s.by.mu.Unlock()
 		s.by.report = report
 	}
 }
 
-// FlushOutput waits until the queued output of a command has been written. Call it before something else uses the
-// terminal, such as the live screen.
-func (env *Env) FlushOutput() {
-	if s, ok := env.Err.(*stream); ok {
-		s.by.flush()
+// Flush calls the method of that name on a stream's Printer. It does nothing for any other writer.
+func Flush(w io.Writer) {
+	if s, ok := w.(*stream); ok {
+		s.by.Flush()
 	}
 }
 
@@ -237,7 +239,7 @@ func IsTerminal(w io.Writer) bool {
 // with `&`.
 func InBackground(w io.Writer) bool {
 	f, is := terminalOf(w)
-	return is && !ownsTerminal(f)
+	return is && !InForeground(f)
 }
 
 func terminalOf(w io.Writer) (f *os.File, is bool) {
@@ -259,4 +261,13 @@ func terminalWidth(w io.Writer) int {
 		return 0
 	}
 	return width
+}
+
+// Inheritable returns the file behind a stream. For any other writer, os/exec creates a pipe, which is no terminal,
+// loses the order of the two streams, and stays open while a background process runs.
+func Inheritable(w io.Writer) io.Writer {
+	if s, ok := w.(*stream); ok {
+		return s.Writer
+	}
+	return w
 }

@@ -1,4 +1,4 @@
-package cmdutil
+package terminal
 
 import (
 	"io"
@@ -8,21 +8,6 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/schollz/progressbar/v3"
 )
-
-// Progress shows a progress bar with the speed and the remaining time, if standard error is a terminal. The total
-// number of units may be unknown, which is expressed by -1. The returned function step advances the bar by a number
-// of units, and finish removes it.
-func (env *Env) Progress(all int64, what, units string) (step func(int), finish func()) {
-	if !IsTerminal(env.Err) {
-		return func(int) {}, func() {}
-	}
-	bar := NewBar(env.Err, all, what, units, progressbar.OptionShowCount(), progressbar.OptionThrottle(100*time.Millisecond))
-	// Ignore errors from drawing the bar, because they must not stop the command.
-	return func(n int) { _ = bar.Add(n) }, func() {
-		_ = bar.Finish()
-		_ = bar.Clear() // Finish does not remove the bar from the screen if the total is unknown
-	}
-}
 
 // ProgressDelay is how long work must take before its progress is shown. A line that came sooner would only flash.
 const ProgressDelay = 500 * time.Millisecond

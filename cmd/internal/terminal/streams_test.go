@@ -1,4 +1,4 @@
-package cmdutil
+package terminal
 
 import (
 	"bytes"
@@ -25,15 +25,15 @@ func (p *paused) Write(text []byte) (int, error) {
 func TestPrinterDropsMessagesWhenBlocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &paused{resumed: make(chan struct{})}
-		by := newPrinter(t.Context())
-		log := slog.New(slog.NewTextHandler(by.messageWriter(out), nil))
+		by := NewPrinter(t.Context())
+		log := slog.New(slog.NewTextHandler(by.MessageWriter(out), nil))
 		by.report = func(lines int) { log.Warn("dropped", "lines", lines) }
 		const all = 3 * maxQueued / 100
 		for i := range all {
 			log.Info(strings.Repeat("x", 100), "n", i)
 		}
 		close(out.resumed)
-		by.flush()
+		by.Flush()
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		kept := len(lines) - 1
 		for i, line := range lines[:kept] {
@@ -61,13 +61,13 @@ func (d *disk) Write(text []byte) (int, error) {
 }
 
 func TestPrinterReportsLinesThatFullDiskHasDropped(t *testing.T) {
-	out, by := new(disk), newPrinter(t.Context())
-	log := by.messageWriter(out)
+	out, by := new(disk), NewPrinter(t.Context())
+	log := by.MessageWriter(out)
 	by.report = func(lines int) { fmt.Fprintln(log, "dropped", lines) }
 	for i, isFull := range []bool{false, true, true, false, false} {
 		out.isFull = isFull
 		fmt.Fprintln(log, i)
-		by.flush()
+		by.Flush()
 	}
 	if got := out.String(); got != "0\n3\ndropped 2\n4\n" {
 		t.Errorf("printed %q", got)
@@ -89,15 +89,15 @@ func TestPrinterFlushTimesOutAfterSignal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, signal := context.WithCancel(t.Context())
 		out := &paused{resumed: make(chan struct{})}
-		by := newPrinter(ctx)
-		fmt.Fprintln(by.messageWriter(out), "stopping")
+		by := NewPrinter(ctx)
+		fmt.Fprintln(by.MessageWriter(out), "stopping")
 		signal()
-		if _, err := fmt.Fprintln(by.resultWriter(out), "a result"); err == nil {
+		if _, err := fmt.Fprintln(by.ResultWriter(out), "a result"); err == nil {
 			t.Error("no error for a result that was not written")
 		}
-		by.flush()
+		by.Flush()
 		close(out.resumed)
-		by.flush()
+		by.Flush()
 		if got := out.String(); got != "stopping\na result\n" {
 			t.Errorf("printed %q", got)
 		}

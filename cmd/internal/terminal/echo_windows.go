@@ -1,4 +1,4 @@
-package cmdutil
+package terminal
 
 import "os"
 
@@ -10,6 +10,3 @@ func hideTyping(int) {}
 
 // TypedAhead is not implemented on Windows, and always returns false.
 func TypedAhead(*os.File) bool { return false }
-
-// ownsTerminal always returns true, because Windows has no background process groups.
-func ownsTerminal(*os.File) bool { return true }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package cmdutil
+package terminal
 
 import (
 	"os"
@@ -43,13 +43,6 @@ const pasteLasts = 100
 func TypedAhead(f *os.File) bool {
 	n, err := unix.Poll([]unix.PollFd{{Fd: int32(f.Fd()), Events: unix.POLLIN}}, pasteLasts)
 	return err == nil && n > 0
-}
-
-// ownsTerminal reports whether this program runs in the foreground of the terminal. If a background program tried to
-// read from the terminal, the operating system would suspend it.
-func ownsTerminal(f *os.File) bool {
-	group, err := unix.IoctlGetInt(int(f.Fd()), unix.TIOCGPGRP)
-	return err != nil || group == unix.Getpgrp()
 }
 
 // hideTyping turns off the terminal's echo.

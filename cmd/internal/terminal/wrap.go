@@ -1,4 +1,4 @@
-package cmdutil
+package terminal
 
 import (
 	"fmt"
@@ -145,8 +145,11 @@ func splitWords(text string) (words []string) {
 			word = command[1]
 		}
 		words = append(words, word)
-		startsClause = strings.HasSuffix(word, ":") && word != errorPrefix
+		startsClause = strings.HasSuffix(word, ":") && word != ErrorPrefix
 		text = strings.TrimLeft(text[len(word):], " ")
 	}
 	return words
 }
+
+// ErrorPrefix is the first word of an error. A sentence follows, even if it begins with a command's name.
+const ErrorPrefix = "cairn:"
