@@ -38,6 +38,7 @@
 //	                        read-ahead for its logs
 //	internal/walletview     a wallet's coins, balance, used addresses and history as one node reports them, with a
 //	                        cache
+//	internal/nodeclient     asks a node, and resolves abbreviated ids and names
 //	internal/terminal       text that fits the terminal: wrapping, tables, lists and progress bars
 //	internal/valuetext      formats and parses values, such as durations, hash rates and probabilities
 //	internal/invoice        reads and writes payment requests

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/nodecmd"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/rpc"
@@ -129,7 +130,7 @@ func fromNode(list func(context.Context, *rpc.Client) ([]string, error)) cobra.C
 }
 
 func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error) {
-	ids, err := cmdutil.Call[[]chain.Hash](ctx, node, "getrawmempool")
+	ids, err := nodeclient.Call[[]chain.Hash](ctx, node, "getrawmempool")
 	for _, id := range ids {
 		list = append(list, id.String())
 	}
@@ -137,7 +138,7 @@ func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error
 }
 
 func peerIDs(ctx context.Context, node *rpc.Client) (list []string, err error) {
-	peers, err := cmdutil.Call[[]rpc.Peer](ctx, node, "getpeerinfo")
+	peers, err := nodeclient.Call[[]rpc.Peer](ctx, node, "getpeerinfo")
 	for _, p := range peers {
 		list = append(list, rpc.Clean(p.ID)+"\t"+rpc.Clean(p.Address))
 	}

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
@@ -204,7 +205,7 @@ func (w *world) walletPays(crn, fee chain.Amount, changeIndex uint32, coins ...c
 
 func ask[T any](w *world, method string, params ...any) T {
 	w.Helper()
-	result, err := cmdutil.Call[T](w.Context(), w.client, method, params...)
+	result, err := nodeclient.Call[T](w.Context(), w.client, method, params...)
 	w.must(err)
 	return result
 }

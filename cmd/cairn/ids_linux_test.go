@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/regtest"
@@ -214,7 +215,7 @@ func (w *idWorld) enter(line, short string) {
 func (w *idWorld) enterCollidingID() {
 	blocks := map[string]chain.Hash{}
 	for _, b := range w.blocks {
-		blocks[b.ID().String()[cmdutil.IDDigits-4:]] = b.ID()
+		blocks[b.ID().String()[nodeclient.IDDigits-4:]] = b.ID()
 	}
 	var tx *chain.Tx
 	var block chain.Hash

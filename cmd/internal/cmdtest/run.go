@@ -12,12 +12,13 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/test/testenv"
 	"cairn/test/testproc"
 )
 
 // A fake node must not count as unresponsive only because the machine is busy.
-func init() { cmdutil.NodeTimeout = testproc.Patience }
+func init() { nodeclient.NodeTimeout = testproc.Patience }
 
 // Hostile contains an escape sequence that clears a terminal.
 const Hostile = "cairn/1.0\x1b[2J\u202e"

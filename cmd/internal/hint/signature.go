@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/internal/spelling"
@@ -197,9 +197,9 @@ func (h home) accepts(k kind, word string) bool {
 	case method:
 		return slices.Contains(rpc.Methods(), word)
 	case id:
-		return cmdutil.IsID(word)
+		return nodeclient.IsID(word)
 	case blockID:
-		return cmdutil.IsID(word) || isNumber(word)
+		return nodeclient.IsID(word) || isNumber(word)
 	case payee:
 		return h.nodes.HasPayee(valuetext.Sanitize(word)) || isAddress(word)
 	case network:

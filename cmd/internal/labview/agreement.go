@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -39,7 +39,7 @@ func (pl *Poller) blockAdoptionStatus(ctx context.Context, nodes []Node, block c
 	views := make([]rpc.ConvergenceInfo, len(nodes))
 	pl.Each(ctx, func(ctx context.Context, i int) {
 		if !nodes[i].Stopped() {
-			views[i], _ = cmdutil.Call[rpc.ConvergenceInfo](ctx, pl.Clients[i], "getconvergence", block) // after an error, the depth is unknown
+			views[i], _ = nodeclient.Call[rpc.ConvergenceInfo](ctx, pl.Clients[i], "getconvergence", block) // after an error, the depth is unknown
 		}
 	})
 	has := func(o rpc.Opinion) bool { return o.Depth != nil && *o.Depth > 0 }

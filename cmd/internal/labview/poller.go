@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
@@ -77,7 +78,7 @@ func (pl *Poller) Each(ctx context.Context, question func(ctx context.Context, i
 	var all sync.WaitGroup
 	for i := range pl.Clients {
 		all.Go(func() {
-			ctx, cancel := context.WithTimeoutCause(ctx, cmdutil.NodeTimeout, fmt.Errorf("no answer within %v", cmdutil.NodeTimeout))
+			ctx, cancel := context.WithTimeoutCause(ctx, nodeclient.NodeTimeout, fmt.Errorf("no answer within %v", nodeclient.NodeTimeout))
 			defer cancel()
 			question(ctx, i)
 		})
@@ -107,7 +108,7 @@ func (pl *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
 
 // Faults returns the active faults of the lab. If the lab is shutting down, there are none.
 func (pl *Poller) Faults(ctx context.Context) *lab.State {
-	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, nodeclient.NodeTimeout)
 	defer cancel()
 	s, _ := pl.Lab.Faults(ctx)
 	return &s
@@ -121,7 +122,7 @@ func (pl *Poller) AddUnreached(ctx context.Context, s *lab.State, nodes []Node) 
 		if n.Trouble != "" || len(lost) == 0 {
 			return
 		}
-		peers, err := cmdutil.Call[[]rpc.Peer](ctx, pl.Clients[i], "getpeerinfo")
+		peers, err := nodeclient.Call[[]rpc.Peer](ctx, pl.Clients[i], "getpeerinfo")
 		if err != nil {
 			n.Trouble = err.Error()
 			return
@@ -141,7 +142,7 @@ func (pl *Poller) Bans(ctx context.Context, s *lab.State) map[string]string {
 	lists := make([][]rpc.Ban, len(nodes))
 	pl.Each(ctx, func(ctx context.Context, i int) {
 		if !slices.Contains(s.Paused, nodes[i].Name) && !slices.Contains(s.Down, nodes[i].Name) {
-			lists[i], _ = cmdutil.Call[[]rpc.Ban](ctx, pl.Clients[i], "listbanned") // `cairn lab status` names a node that fails
+			lists[i], _ = nodeclient.Call[[]rpc.Ban](ctx, pl.Clients[i], "listbanned") // `cairn lab status` names a node that fails
 		}
 	})
 	words := map[string]string{}
@@ -168,7 +169,7 @@ func (n *Node) refreshStatus(ctx context.Context, node *rpc.Client) {
 		n.Trouble = "it is paused"
 		return
 	}
-	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	s, err := nodeclient.Call[rpc.Status](ctx, node, "getstatus")
 	if err != nil {
 		n.Trouble = cmp.Or(context.Cause(ctx), err).Error()
 		return

@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/converge/census"
 	"cairn/rpc"
@@ -50,27 +51,27 @@ func readRunningChain(env *cmdutil.Env, n localnode.Node, use func(ownChain) err
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout+inviterPatience)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout+inviterPatience)
 	defer cancel()
-	status, err := cmdutil.Call[rpc.Status](ctx, client, "getstatus")
+	status, err := nodeclient.Call[rpc.Status](ctx, client, "getstatus")
 	if err != nil {
 		return err
 	}
 	return use(ownChain{
 		tip: chain.State{Height: status.Height, Work: status.Work, Bits: status.Bits},
 		at: func(height uint64) (chain.Hash, error) {
-			return cmdutil.Call[chain.Hash](ctx, client, "getblockhash", height)
+			return nodeclient.Call[chain.Hash](ctx, client, "getblockhash", height)
 		},
 		holdersOf: func(height uint64) []rpc.Opinion { return fetchHolders(ctx, client, height) },
 	})
 }
 
 func fetchHolders(ctx context.Context, client *rpc.Client, height uint64) []rpc.Opinion {
-	id, err := cmdutil.Call[chain.Hash](ctx, client, "getblockhash", height)
+	id, err := nodeclient.Call[chain.Hash](ctx, client, "getblockhash", height)
 	if err != nil {
 		return nil
 	}
-	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence", id)
+	info, err := nodeclient.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence", id)
 	if err != nil {
 		return nil
 	}
@@ -92,9 +93,9 @@ func fetchPeerIDs(env *cmdutil.Env, n localnode.Node) map[string]bool {
 	if err != nil || !n.IsRunning() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
-	peers, err := cmdutil.Call[[]rpc.Peer](ctx, client, "getpeerinfo")
+	peers, err := nodeclient.Call[[]rpc.Peer](ctx, client, "getpeerinfo")
 	if err != nil {
 		return nil
 	}
@@ -107,7 +108,7 @@ func fetchPeerIDs(env *cmdutil.Env, n localnode.Node) map[string]bool {
 
 // namesExcept returns the sorted names of the peers, without the one that has an id.
 func namesExcept(peers []rpc.Opinion, id string) (names []string) {
-	known := cmdutil.NamesOf(&rpc.Agreement{Peers: peers})
+	known := nodeclient.NamesOf(&rpc.Agreement{Peers: peers})
 	for _, o := range peers {
 		if o.Peer != id {
 			names = append(names, known.Label(o.Peer))

@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
 	"cairn/internal/datadir"
@@ -91,7 +92,7 @@ func dialInviter(env *cmdutil.Env, n localnode.Node) error {
 	if err != nil {
 		return err
 	}
-	if _, err := cmdutil.Call[any](env.Context(), client, "addnode", addr, "onetry"); err != nil {
+	if _, err := nodeclient.Call[any](env.Context(), client, "addnode", addr, "onetry"); err != nil {
 		return fmt.Errorf("%v has not reached the inviter: %w; %s", n, err, target.RejoinAdvice(n))
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
@@ -53,7 +54,7 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	if err := o.checkSigningFlags(env); err != nil {
 		return err
 	}
-	drop, err := env.ResolveIDs(o.drop)
+	drop, err := nodeclient.ResolveIDs(env, o.drop)
 	if err != nil {
 		return err
 	}
@@ -88,7 +89,7 @@ func (o *reorgOptions) checkSigningFlags(env *cmdutil.Env) error {
 
 // signRivals returns a rival for each payment of --double-spend, and these payments.
 func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []rpc.Hex, targets []reorg.Target, err error) {
-	ids, err := env.ResolveIDs(o.doubleSpend)
+	ids, err := nodeclient.ResolveIDs(env, o.doubleSpend)
 	if err != nil || len(ids) == 0 {
 		return nil, nil, err
 	}

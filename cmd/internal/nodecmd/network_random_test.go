@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -140,7 +141,7 @@ func (c *coinOwner) expectRefusal(r cmdtest.Result, reason string) {
 
 func callNode[T any](c *coinOwner, method string, params ...any) T {
 	c.Helper()
-	result, err := cmdutil.Call[T](c.Context(), c.node, method, params...)
+	result, err := nodeclient.Call[T](c.Context(), c.node, method, params...)
 	c.must(err)
 	return result
 }

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/noderun"
 	"cairn/test/testfile"
 )
@@ -72,7 +73,7 @@ func TestMissingWalletOrNameNamesTheOtherNetwork(t *testing.T) {
 	}
 	var printed strings.Builder
 	send.SetErr(&printed)
-	_, err = cmdutil.PayeeAddress(localnode.List(), chain.Dev(), "kim")
+	_, err = nodeclient.PayeeAddress(localnode.List(), chain.Dev(), "kim")
 	cmdutil.PrintError(send, err)
 	if want := "cairn: kim is your node on club, but this command is for dev: add --network club\n"; printed.String() != want {
 		t.Errorf("got %q, want %q", printed.String(), want)

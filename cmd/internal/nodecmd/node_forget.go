@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
@@ -106,15 +107,15 @@ func (g goneNode) stopDials(env *cmdutil.Env, other localnode.Node) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
-	added, err := cmdutil.Call[[]rpc.AddedNode](ctx, client, "getaddednodeinfo")
+	added, err := nodeclient.Call[[]rpc.AddedNode](ctx, client, "getaddednodeinfo")
 	for _, a := range added {
 		if g.isPeer(a.Address) || g.isPeer("/p2p/"+a.ID) && a.ID != "" {
 			err = errors.Join(err, client.Call(ctx, "addnode", nil, a.Address, "remove"))
 		}
 	}
-	known, failed := cmdutil.Call[[]rpc.KnownNode](ctx, client, "getnodeaddresses", 0)
+	known, failed := nodeclient.Call[[]rpc.KnownNode](ctx, client, "getnodeaddresses", 0)
 	for _, k := range known {
 		if g.isPeer(k.Multiaddr) { // a node deletes an address from its book when it is removed as an added peer
 			err = errors.Join(err, client.Call(ctx, "addnode", nil, k.Multiaddr, "add"), client.Call(ctx, "addnode", nil, k.Multiaddr, "remove"))

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -114,9 +115,9 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	if err != nil {
 		return s
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
-	status, err := cmdutil.Call[rpc.Status](ctx, client, "getstatus")
+	status, err := nodeclient.Call[rpc.Status](ctx, client, "getstatus")
 	if err != nil {
 		return s
 	}

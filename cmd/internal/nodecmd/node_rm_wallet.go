@@ -12,6 +12,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
@@ -172,9 +173,9 @@ func askHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, addresses 
 	if err != nil {
 		return holding{}, err
 	}
-	probe, cancelProbe := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	probe, cancelProbe := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancelProbe()
-	if _, err := cmdutil.Call[rpc.Status](probe, client, "getstatus"); err != nil {
+	if _, err := nodeclient.Call[rpc.Status](probe, client, "getstatus"); err != nil {
 		return holding{}, err
 	}
 	ctx, cancel := context.WithTimeout(env.Context(), holdingTimeout)

@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/internal/advice"
 	"cairn/rpc"
@@ -78,9 +79,9 @@ func (r startRequest) checkNotHeldCopy(n localnode.Node) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(r.env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
-	tip, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence")
+	tip, err := nodeclient.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence")
 	if err != nil || tip.Conditions == nil || !tip.Conditions.IsCopy {
 		return err
 	}
@@ -110,7 +111,7 @@ func (r startRequest) checkPassword(s nodeState) error {
 	if !r.env.IsTyped("rpc-password") || user+r.password == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(r.env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(r.env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
 	err := rpc.Dial(s.RPC, rpc.Password(user, r.password)).Call(ctx, "getstatus", nil)
 	if errors.Is(err, rpc.ErrDenied) {

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/datadir"
@@ -49,7 +50,7 @@ func (r resolver) rewardAddress(s noderun.Setup) (*chain.Address, error) {
 	}
 	self := s.Node()
 	self.Last.Labels = absoluteLabels(r.settings.labels) // also those whose wallet is gone, so that the error names it
-	to, err := cmdutil.PayeeAddress(append(localnode.Nodes{self}, r.othersOf(s)...), s.Params, word)
+	to, err := nodeclient.PayeeAddress(append(localnode.Nodes{self}, r.othersOf(s)...), s.Params, word)
 	return &to, err
 }
 

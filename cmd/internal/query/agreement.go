@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
@@ -18,7 +18,7 @@ import (
 func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	var t terminal.Table
 	a := &info.Agreement
-	names := cmdutil.NamesOf(a)
+	names := nodeclient.NamesOf(a)
 	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
 	own, note := risk(a.Self.Depth), valuetext.Unless(v.Risk == nil, RiskNote)
 	if v.Outcome == verdict.Final { // peers do not report what is final on them, and the risks of their depths would mislead
@@ -26,7 +26,7 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	}
 	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
 	t.Row(names.SelfLabel(a.Self.Peer), valuetext.FormatDepth(a.Self.Depth), own, a.Self.Height, idOr(out, a.Self.Tip, "?"), "now", "")
-	for _, o := range cmdutil.PeersByName(a) {
+	for _, o := range nodeclient.PeersByName(a) {
 		height, heard := "?", "never"
 		if o.Tip != nil {
 			height = fmt.Sprint(o.Height)
@@ -53,7 +53,7 @@ func standing(o rpc.Opinion) string {
 	case !o.Counted && !o.Distant:
 		return "not counted"
 	case o.Counted && !o.Connected:
-		return cmdutil.Offline
+		return nodeclient.Offline
 	case !o.Recent():
 		return "no recent message"
 	}

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -42,7 +43,7 @@ func listBlocks(env *cmdutil.Env, node *rpc.Client, tip chain.Hash) error {
 }
 
 func fetchListedBlock(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (b listedBlock, err error) {
-	b.Block, err = cmdutil.Call[rpc.Block](env.Context(), node, "getblock", id, 1)
+	b.Block, err = nodeclient.Call[rpc.Block](env.Context(), node, "getblock", id, 1)
 	if err != nil || env.JSON {
 		return b, err
 	}
@@ -50,7 +51,7 @@ func fetchListedBlock(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (b list
 	if len(b.IDs) > 0 {
 		err = node.Call(env.Context(), "getrawtransaction", &coinbase, b.IDs[0], 1, id)
 	}
-	if cmdutil.IsRefusal(err) { // the row is still useful without a miner
+	if nodeclient.IsRefusal(err) { // the row is still useful without a miner
 		err = nil
 	}
 	b.miner = minerOf(b.Height, coinbase)

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -84,7 +85,7 @@ func TestBlockListNeedsNoCoinbase(t *testing.T) {
 
 func TestBlockIDTreatsShortNumberAsHeight(t *testing.T) {
 	const digits = "987651844"
-	id, err := chain.ParseHash(strings.Repeat("a", cmdutil.IDDigits-len(digits)) + digits)
+	id, err := chain.ParseHash(strings.Repeat("a", nodeclient.IDDigits-len(digits)) + digits)
 	if err != nil {
 		t.Fatal(err)
 	}

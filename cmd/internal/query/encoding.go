@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -39,7 +40,7 @@ type field struct {
 
 // showBlockBytes shows the encoding of a block, and compares its id with its target.
 func showBlockBytes(env *cmdutil.Env, node *rpc.Client, id chain.Hash) error {
-	raw, err := cmdutil.Call[rpc.Hex](env.Context(), node, "getblock", id, 0)
+	raw, err := nodeclient.Call[rpc.Hex](env.Context(), node, "getblock", id, 0)
 	if err != nil {
 		return explainUnknownBlock(env, node, id, err)
 	}

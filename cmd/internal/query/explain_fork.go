@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -39,7 +40,7 @@ func showFork(env *cmdutil.Env, node *rpc.Client, s *rpc.Story) (err error) {
 }
 
 func fetchUndone(env *cmdutil.Env, node *rpc.Client, r *rpc.StoryReorg) (list []undonePayment, _ error) {
-	records, err := cmdutil.Call[[]rpc.ReorgRecord](env.Context(), node, "getreorgs")
+	records, err := nodeclient.Call[[]rpc.ReorgRecord](env.Context(), node, "getreorgs")
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -24,7 +25,7 @@ const relistEvery = 2 * time.Second
 func (k *KilledPeers) Note(a *rpc.Agreement, cause *rpc.Stall) string {
 	var killed localnode.Nodes
 	var commands []string
-	for _, id := range MissingPeers(a) {
+	for _, id := range nodeclient.MissingPeers(a) {
 		if cause != nil && slices.Contains(cause.Peers, id) {
 			continue
 		}

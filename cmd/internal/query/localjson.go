@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -31,7 +32,7 @@ func LocalMiningInfo(env *cmdutil.Env, node *rpc.Client, raw json.RawMessage, m 
 	if !env.JSON || m.Warnings == "" {
 		return raw, nil
 	}
-	s, err := cmdutil.Call[rpc.Status](env.Context(), node, "getstatus")
+	s, err := nodeclient.Call[rpc.Status](env.Context(), node, "getstatus")
 	if err != nil {
 		return nil, err
 	}

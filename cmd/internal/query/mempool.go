@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -49,15 +50,15 @@ type poolTx struct {
 }
 
 func fetchPool(env *cmdutil.Env, node *rpc.Client) (*pool, error) {
-	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+	info, err := nodeclient.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
 	if err != nil {
 		return nil, err
 	}
-	ids, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
+	ids, err := nodeclient.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
 	if err != nil {
 		return nil, err
 	}
-	entries, err := cmdutil.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
+	entries, err := nodeclient.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
 	if err != nil {
 		return nil, err
 	}

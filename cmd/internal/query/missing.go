@@ -8,22 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
 
-// MissingPeers returns the ids of the peers that count although they are not connected.
-func MissingPeers(a *rpc.Agreement) (ids []string) {
-	for _, o := range cmdutil.PeersByName(a) {
-		if o.Missing() {
-			ids = append(ids, rpc.Clean(o.Peer))
-		}
-	}
-	return ids
-}
-
 // peerLabels returns the label of each peer. A peer that was never reached is known only by its address.
-func peerLabels(names cmdutil.PeerNames, ids []string) []string {
+func peerLabels(names nodeclient.PeerNames, ids []string) []string {
 	labels := make([]string, len(ids))
 	for i, id := range ids {
 		labels[i] = id
@@ -47,7 +38,7 @@ func dismissCommand() *cobra.Command {
 }
 
 func dismissPeers(env *cmdutil.Env, node *rpc.Client, args []string) error {
-	names := cmdutil.FetchNames(env.Context(), node)
+	names := nodeclient.FetchNames(env.Context(), node)
 	ids, err := dismissEach(env, node, args)
 	switch {
 	case err != nil && len(ids) > 0:
@@ -64,15 +55,15 @@ func dismissPeers(env *cmdutil.Env, node *rpc.Client, args []string) error {
 // dismissed. A peer that has returned in the meantime does not keep the others from being dismissed.
 func dismissEach(env *cmdutil.Env, node *rpc.Client, args []string) (ids []string, refusal error) {
 	if len(args) == 0 {
-		return cmdutil.Call[[]string](env.Context(), node, "dismisspeer")
+		return nodeclient.Call[[]string](env.Context(), node, "dismisspeer")
 	}
 	for _, arg := range args {
-		peer, err := env.ResolvePeer(node, arg)
+		peer, err := nodeclient.ResolvePeer(env, node, arg)
 		if err != nil {
 			refusal = err
 			continue
 		}
-		dismissed, err := cmdutil.Call[[]string](env.Context(), node, "dismisspeer", peer)
+		dismissed, err := nodeclient.Call[[]string](env.Context(), node, "dismisspeer", peer)
 		switch {
 		case errors.Is(err, rpc.NotAdded.Err()):
 			refusal = fmt.Errorf("%q is not a missing peer, and not behind: `cairn peers` names the missing ones", arg)

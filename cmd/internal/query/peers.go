@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
@@ -20,7 +21,7 @@ import (
 // PeersCommand returns the command `cairn peers`. guard may be nil.
 func PeersCommand(guard ReturnGuard) *cobra.Command {
 	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs,
-		cmdutil.WithAnswerTimeout(listPeers))
+		nodeclient.WithAnswerTimeout(listPeers))
 	cmd.AddCommand(
 		peerCommand("add {NAME | HOST:PORT | MULTIADDR}", "Connect to a peer, and reconnect when the connection is lost", peerChange.add),
 		peerCommand("forget {NAME | HOST:PORT | MULTIADDR}", "Stop reconnecting to a peer", peerChange.forget),
@@ -36,23 +37,23 @@ func PeersCommand(guard ReturnGuard) *cobra.Command {
 }
 
 func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-	raw, peers, err := cmdutil.CallRaw[[]rpc.Peer](env.Context(), node, "getpeerinfo")
+	raw, peers, err := nodeclient.CallRaw[[]rpc.Peer](env.Context(), node, "getpeerinfo")
 	if err != nil {
 		return err
 	}
-	added, err := cmdutil.Call[[]rpc.AddedNode](env.Context(), node, "getaddednodeinfo")
+	added, err := nodeclient.Call[[]rpc.AddedNode](env.Context(), node, "getaddednodeinfo")
 	if err != nil {
 		return err
 	}
 	var net rpc.NetworkInfo
 	if len(peers) == 0 {
-		if net, err = cmdutil.Call[rpc.NetworkInfo](env.Context(), node, "getnetworkinfo"); err != nil {
+		if net, err = nodeclient.Call[rpc.NetworkInfo](env.Context(), node, "getnetworkinfo"); err != nil {
 			return err
 		}
 	}
-	known, _ := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence") // without it, peers have no names
-	names := cmdutil.NamesOf(&known.Agreement)
-	class, _ := cmdutil.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // the list is useful without it
+	known, _ := nodeclient.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence") // without it, peers have no names
+	names := nodeclient.NamesOf(&known.Agreement)
+	class, _ := nodeclient.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // the list is useful without it
 	return env.Show(raw, func(out io.Writer) {
 		sayClass(env, out, class)
 		switch {
@@ -71,7 +72,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 }
 
 // sayUnreached lists those peers that the user has added, but that are not connected.
-func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames) {
+func sayUnreached(out io.Writer, added []rpc.AddedNode, names nodeclient.PeerNames) {
 	for _, a := range added {
 		if a.Connected {
 			continue
@@ -111,7 +112,7 @@ func forkedPeers(a *rpc.Agreement) map[string]bool {
 	return forked
 }
 
-func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked map[string]bool) {
+func sayPeers(out io.Writer, peers []rpc.Peer, names nodeclient.PeerNames, forked map[string]bool) {
 	var full, short terminal.Table
 	full.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
 	short.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS", "")
@@ -138,15 +139,15 @@ func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames, forked m
 }
 
 func listBanned(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-	raw, bans, err := cmdutil.CallRaw[[]rpc.Ban](env.Context(), node, "listbanned")
+	raw, bans, err := nodeclient.CallRaw[[]rpc.Ban](env.Context(), node, "listbanned")
 	if err != nil {
 		return err
 	}
-	names := cmdutil.FetchNames(env.Context(), node)
+	names := nodeclient.FetchNames(env.Context(), node)
 	return env.Show(raw, func(out io.Writer) { sayBans(out, bans, names) })
 }
 
-func sayBans(out io.Writer, bans []rpc.Ban, names cmdutil.PeerNames) {
+func sayBans(out io.Writer, bans []rpc.Ban, names nodeclient.PeerNames) {
 	if len(bans) == 0 {
 		fmt.Fprintln(out, "no bans")
 		return

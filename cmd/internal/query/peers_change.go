@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -27,7 +28,7 @@ type peerChange struct {
 // peerCommand returns a command whose argument is a peer.
 func peerCommand(use, short string, change func(peerChange) (string, error)) *cobra.Command {
 	return cmdutil.ClientCommand(use, short, cmdutil.ExactArgs("PEER"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
-		peer, err := env.ResolvePeer(node, args[0])
+		peer, err := nodeclient.ResolvePeer(env, node, args[0])
 		if err != nil {
 			return err
 		}
@@ -54,7 +55,7 @@ func (c peerChange) add() (string, error) {
 
 // address returns where the peer accepts connections.
 func (c peerChange) address() (string, error) {
-	if !cmdutil.IsPeerID(c.peer) {
+	if !nodeclient.IsPeerID(c.peer) {
 		return c.peer, nil
 	}
 	for _, n := range c.env.Target().Nodes() {
@@ -62,7 +63,7 @@ func (c peerChange) address() (string, error) {
 			return n.PeerAddress()
 		}
 	}
-	known, err := cmdutil.Call[[]rpc.KnownNode](c.env.Context(), c.node, "getnodeaddresses", 0)
+	known, err := nodeclient.Call[[]rpc.KnownNode](c.env.Context(), c.node, "getnodeaddresses", 0)
 	if err != nil {
 		return "", err
 	}
@@ -75,10 +76,10 @@ func (c peerChange) address() (string, error) {
 // forget removes an address, or all addresses under which a peer has been added.
 func (c peerChange) forget() (string, error) {
 	done := "forgot " + c.typed
-	if !cmdutil.IsPeerID(c.peer) {
+	if !nodeclient.IsPeerID(c.peer) {
 		return done, c.call("addnode", c.peer, "remove")
 	}
-	added, err := cmdutil.Call[[]rpc.AddedNode](c.env.Context(), c.node, "getaddednodeinfo")
+	added, err := nodeclient.Call[[]rpc.AddedNode](c.env.Context(), c.node, "getaddednodeinfo")
 	if err != nil {
 		return "", err
 	}
@@ -103,12 +104,12 @@ func (c peerChange) drop() (string, error) {
 
 // unbanPeer lifts a ban. The node knows the names of banned peers, so an unknown name is not banned.
 func unbanPeer(env *cmdutil.Env, node *rpc.Client, args []string) error {
-	peer, err := env.ResolvePeer(node, args[0])
+	peer, err := nodeclient.ResolvePeer(env, node, args[0])
 	if err == nil {
 		err = node.Call(env.Context(), "setban", nil, peer, "remove")
 	}
 	switch {
-	case errors.Is(err, cmdutil.ErrNoSuchPeer), errors.Is(err, rpc.InvalidSubnet.Err()):
+	case errors.Is(err, nodeclient.ErrNoSuchPeer), errors.Is(err, rpc.InvalidSubnet.Err()):
 		return fmt.Errorf("%s is not banned: `cairn peers banned` lists the bans", args[0])
 	case err != nil:
 		return err

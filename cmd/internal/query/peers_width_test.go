@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -24,7 +25,7 @@ func TestPeersFitTerminal(t *testing.T) {
 		80:  {"peer:" + name, "…ABCDEFGH", "(not heard now)", "TIP", "192.168.178.123:20421"},
 		60:  {"peer:" + name, "…ABCDEFGH", "HEIGHT"},
 	} {
-		out, names := &terminal.OutputBuffer{Width: width}, cmdutil.PeerNames{id: name}
+		out, names := &terminal.OutputBuffer{Width: width}, nodeclient.PeerNames{id: name}
 		sayClass(nil, out, class)
 		sayPeers(out, []rpc.Peer{peer}, names, nil)
 		sayUnreached(out, []rpc.AddedNode{{Address: at + "/p2p/" + id}}, names)

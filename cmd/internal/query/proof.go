@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
@@ -48,7 +49,7 @@ type proofResult struct {
 }
 
 func (o *proofOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) error {
-	id, err := env.ResolveID(args[0])
+	id, err := nodeclient.ResolveID(env, args[0])
 	if err != nil {
 		return err
 	}
@@ -79,14 +80,14 @@ var errBlockUndone = errors.New("no proof: the node keeps switching to other bra
 func (o *proofOptions) fetchProof(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*proofResult, error) {
 	params := []any{[]chain.Hash{id}}
 	if o.block != "" {
-		at, err := env.ResolveID(o.block)
+		at, err := nodeclient.ResolveID(env, o.block)
 		if err != nil {
 			return nil, err
 		}
 		params = append(params, at)
 	}
-	raw, err := cmdutil.Call[rpc.Hex](env.Context(), node, "gettxoutproof", params...)
-	if cmdutil.IsNotFound(err) {
+	raw, err := nodeclient.Call[rpc.Hex](env.Context(), node, "gettxoutproof", params...)
+	if nodeclient.IsNotFound(err) {
 		return nil, cmdutil.Unknown(fmt.Errorf("no proof: %w (`cairn tx %v` shows the transaction's state)", err, id))
 	}
 	if err != nil {
@@ -139,7 +140,7 @@ func askHeaders(ctx context.Context, node *rpc.Client, p *chain.Params) ([]byte,
 		if err != nil {
 			return nil, err
 		}
-		page, err := cmdutil.Call[[]rpc.Hex](ctx, node, "getheaders", []chain.Hash{last.ID()})
+		page, err := nodeclient.Call[[]rpc.Hex](ctx, node, "getheaders", []chain.Hash{last.ID()})
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +194,7 @@ func (o *verifyProofOptions) run(env *cmdutil.Env, args []string) error {
 		return cmdutil.NegativeResult(fmt.Errorf("invalid proof: %w", err))
 	}
 	if o.txid != "" || env.IsTyped("txid") { // an unset variable must not switch the check off
-		id, err := env.ResolveID(o.txid)
+		id, err := nodeclient.ResolveID(env, o.txid)
 		if err != nil {
 			return err
 		}

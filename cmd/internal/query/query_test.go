@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/converge/verdict"
 	"cairn/rpc"
@@ -175,7 +176,7 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 
 func TestTxFitsTerminalWithWholeAddressOfStranger(t *testing.T) {
 	own, stranger := cmdtest.FirstAddress(), cmdtest.OtherAddress()
-	k := &cmdutil.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("6 6 6 6")}}
+	k := &nodeclient.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("6 6 6 6")}}
 	k.Facts = k.Agreement.Facts(rpc.Clean)
 	in := rpc.Input{Tx: new(cmdtest.ID("before")), Index: new(uint32(2)), Value: new(rpc.Amount(10_000 * chain.CRN)), Address: own}
 	view := &txView{Convergence: &k.ConvergenceInfo, known: k, Judged: JudgedBy(k.Judge(verdict.Usual)), Tx: &rpc.Tx{

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge/stall"
 	"cairn/rpc"
 )
@@ -38,7 +39,7 @@ func TestResolveIDAcceptsAbbreviations(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd.SetContext(t.Context())
-		if got, err := cmdutil.NewEnv(cmd).ResolveID(typed); err != nil || got.String() != want {
+		if got, err := nodeclient.ResolveID(cmdutil.NewEnv(cmd), typed); err != nil || got.String() != want {
 			t.Errorf("%q means %v, %v; want %s", typed, got, err, want)
 		}
 		if strings.HasPrefix(typed, "0X") {

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 )
@@ -145,13 +146,13 @@ func walkStale(ctx context.Context, node *rpc.Client, t rpc.Tip, above uint64, o
 }
 
 func fetchAncestors(ctx context.Context, node *rpc.Client, id chain.Hash, above uint64) ([]chain.Hash, error) {
-	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, nodeclient.NodeTimeout)
 	defer cancel()
-	return cmdutil.SomeAncestors(ctx, node, id, above)
+	return nodeclient.SomeAncestors(ctx, node, id, above)
 }
 
 func fetchTips(ctx context.Context, node *rpc.Client) ([]rpc.Tip, error) {
-	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, nodeclient.NodeTimeout)
 	defer cancel()
-	return cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
+	return nodeclient.Call[[]rpc.Tip](ctx, node, "getchaintips")
 }

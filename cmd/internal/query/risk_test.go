@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -232,8 +233,8 @@ func answerBranches(t *testing.T, f *cmdtest.FakeNode, parents map[string]string
 // The risk does not depend on the node, so a node that accepts calls but does not answer must not hide it.
 func TestRiskIsPrintedEvenIfNodeIsUnresponsive(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
-	defer func(before time.Duration) { cmdutil.NodeTimeout = before }(cmdutil.NodeTimeout)
-	cmdutil.NodeTimeout = 100 * time.Millisecond
+	defer func(before time.Duration) { nodeclient.NodeTimeout = before }(nodeclient.NodeTimeout)
+	nodeclient.NodeTimeout = 100 * time.Millisecond
 	gaveUp := make(chan struct{})
 	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
 	s := f.Run(t, "risk", "6", "--adversary", "0.1")

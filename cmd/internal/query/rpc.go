@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -69,10 +70,10 @@ func RPCCommand() *cobra.Command {
 // wholeID returns the id that a text abbreviates, or else the text. It needs as many digits as lists show, because
 // fewer may be meant as a height, and could by chance match the block that a method then invalidates.
 func wholeID(env *cmdutil.Env, s string) (string, error) {
-	if short, ok := rpc.ParseShortID(valuetext.Sanitize(s)); !ok || short.Digits() < cmdutil.ShownDigits {
+	if short, ok := rpc.ParseShortID(valuetext.Sanitize(s)); !ok || short.Digits() < nodeclient.ShownDigits {
 		return s, nil
 	}
-	id, err := env.ResolveID(s)
+	id, err := nodeclient.ResolveID(env, s)
 	return id.String(), err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
@@ -20,8 +21,8 @@ import (
 // StatusCommand returns the command `cairn status`.
 func StatusCommand() *cobra.Command {
 	return cmdutil.ClientCommand("status", "Show the node's state", cmdutil.ExactArgs(),
-		cmdutil.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-			raw, s, err := cmdutil.CallRaw[rpc.Status](env.Context(), node, "getstatus")
+		nodeclient.WithAnswerTimeout(func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			raw, s, err := nodeclient.CallRaw[rpc.Status](env.Context(), node, "getstatus")
 			if err != nil {
 				return err
 			}
@@ -270,7 +271,7 @@ func reorgWords(r *rpc.Reorgs) string {
 func TipsCommand() *cobra.Command {
 	return cmdutil.ClientCommand("tips", "List the tips of all branches", cmdutil.ExactArgs(),
 		func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-			raw, tips, err := cmdutil.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
+			raw, tips, err := nodeclient.CallRaw[[]rpc.Tip](env.Context(), node, "getchaintips")
 			if err != nil {
 				return err
 			}

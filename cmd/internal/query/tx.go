@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
@@ -22,7 +23,7 @@ func TxCommand() *cobra.Command {
 	var bytes bool
 	cmd := cmdutil.ClientCommand("tx TXID", "Show a transaction and its confirmations on each node",
 		cmdutil.ExactArgs("TXID"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
-			id, err := env.ResolveID(args[0])
+			id, err := nodeclient.ResolveID(env, args[0])
 			if err != nil {
 				return err
 			}
@@ -49,8 +50,8 @@ type txView struct {
 	Convergence *rpc.ConvergenceInfo `json:"convergence"`
 	Stall       *rpc.Stall           `json:"stall,omitempty"` // main reason why it does not reach 6 confirmations on all nodes
 
-	known     *cmdutil.Knowledge // nil if Convergence is
-	stallNote string             // the sentence to print for Stall
+	known     *nodeclient.Knowledge // nil if Convergence is
+	stallNote string                // the sentence to print for Stall
 }
 
 // findTx requests a transaction and its confirmations from the node. If the transaction was never confirmed and has
@@ -83,8 +84,8 @@ const maxAttempts = 3
 
 // fetchTx returns nil if the node lacks the transaction.
 func fetchTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*rpc.Tx, error) {
-	tx, err := cmdutil.Call[*rpc.Tx](env.Context(), node, "getrawtransaction", id, 1)
-	if cmdutil.IsNotFound(err) {
+	tx, err := nodeclient.Call[*rpc.Tx](env.Context(), node, "getrawtransaction", id, 1)
+	if nodeclient.IsNotFound(err) {
 		return nil, nil
 	}
 	return tx, err
@@ -106,11 +107,11 @@ func placeOfTx(tx *rpc.Tx) txPlace {
 
 // describeTx adds the depths on all nodes to the result of fetchTx.
 func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (*txView, error) {
-	info, err := cmdutil.FetchKnowledge(env.Context(), node, id)
-	if cmdutil.IsNotFound(err) && tx == nil {
-		return nil, env.UnknownID(node, id, notKnown(id, historyCommandLine(env)))
+	info, err := nodeclient.FetchKnowledge(env.Context(), node, id)
+	if nodeclient.IsNotFound(err) && tx == nil {
+		return nil, nodeclient.UnknownID(env, node, id, notKnown(id, historyCommandLine(env)))
 	}
-	if err != nil && !cmdutil.IsNotFound(err) {
+	if err != nil && !nodeclient.IsNotFound(err) {
 		return nil, err
 	}
 	s := &txView{ID: id, Tx: tx, known: info}

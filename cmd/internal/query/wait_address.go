@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -107,7 +108,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 	if err != nil {
 		return r, cmdutil.Unknown(err)
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
 	p, err := node.Network(ctx)
 	if err != nil {
@@ -150,7 +151,7 @@ func (a *addressWaiter) queryWithRewards(ctx context.Context, node *rpc.Client) 
 	var received []rpc.Account // newest first
 	var last rpc.Account
 	for {
-		page, err := cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", a.result.Address, historyPage, last.Height, last.Position)
+		page, err := nodeclient.Call[[]rpc.Account](ctx, node, "getaddresshistory", a.result.Address, historyPage, last.Height, last.Position)
 		if err != nil {
 			return WaitResult{}, err
 		}
@@ -232,7 +233,7 @@ func areOnBestChain(ctx context.Context, node *rpc.Client, payments []rpc.Accoun
 			}
 			calls[i] = rpc.BatchCall{Method: "getblockheader", Params: []any{p.Block}, Out: &headers[i]}
 		}
-		if err := cmdutil.CallAll(ctx, node, calls); err != nil {
+		if err := nodeclient.CallAll(ctx, node, calls); err != nil {
 			return false, err
 		}
 		if slices.ContainsFunc(headers, func(h rpc.Header) bool { return h.Confirmations < 1 }) {

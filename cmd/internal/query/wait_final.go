@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -68,7 +69,7 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	}
 	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
-	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	s, err := nodeclient.Call[rpc.Status](ctx, node, "getstatus")
 	w.HasAnswered = err == nil
 	if s.Finality != nil {
 		w.voteDepth = int64(s.Finality.Depth)

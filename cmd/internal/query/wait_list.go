@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -34,8 +34,8 @@ type listWaiter struct {
 	agreed int // number of ids at the start of the list that were agreed at their last query
 	reorgs int // the node's number of reorganisations before these queries
 
-	unresolved int               // number of arguments after ids; the first of them is abbreviated, and matches no id yet
-	search     *cmdutil.IDSearch // resolves them; the first query starts it, so that the time limit covers it
+	unresolved int                  // number of arguments after ids; the first of them is abbreviated, and matches no id yet
+	search     *nodeclient.IDSearch // resolves them; the first query starts it, so that the time limit covers it
 }
 
 func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
@@ -121,7 +121,7 @@ func (l *listWaiter) forgetOutdated(ctx context.Context, node *rpc.Client) error
 		l.agreed = 0
 		return nil
 	}
-	status, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	status, err := nodeclient.Call[rpc.Status](ctx, node, "getstatus")
 	if status.Reorgs.Count != l.reorgs {
 		l.agreed = 0
 		l.reorgs = status.Reorgs.Count
@@ -137,7 +137,7 @@ func (l *listWaiter) acceptsUnconfirmed() bool { return l.waiter.Depth == 0 }
 // last one. It also reports whether its answers describe the list from its start, and all at the same moment.
 func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (r WaitResult, isSimultaneous bool, _ error) {
 	isSimultaneous = l.agreed == 0 && !l.acceptsUnconfirmed()
-	for k, err := range cmdutil.FetchEachKnowledge(ctx, node, l.ids[l.agreed:end]) {
+	for k, err := range nodeclient.FetchEachKnowledge(ctx, node, l.ids[l.agreed:end]) {
 		earlier := r.tips
 		l.waiter.ID = l.ids[l.agreed]
 		r, err = l.waiter.resultOf(ctx, node, k, err)
@@ -145,7 +145,7 @@ func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (
 		if err != nil || r.Result != Agreed {
 			return r, false, err
 		}
-		if earlier != nil && !cmdutil.SameTips(earlier, r.tips) {
+		if earlier != nil && !nodeclient.SameTips(earlier, r.tips) {
 			isSimultaneous = false
 		}
 		l.agreed++

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -60,7 +60,7 @@ func (r *paymentReader) read(ctx context.Context, node *rpc.Client) ([]rpc.Accou
 		for i, a := range part {
 			calls[i] = rpc.BatchCall{Method: "getaddresshistory", Params: []any{a, firstPage}, Out: &pages[i]}
 		}
-		if err := cmdutil.CallAll(ctx, node, calls); err != nil {
+		if err := nodeclient.CallAll(ctx, node, calls); err != nil {
 			return nil, err
 		}
 		for i, a := range part {
@@ -105,9 +105,9 @@ func (h history) updated(ctx context.Context, node *rpc.Client, address string, 
 // the node a search through all older ones.
 func (h history) nextPage(ctx context.Context, node *rpc.Client, address string, below rpc.Place) ([]rpc.Account, error) {
 	if h.endsShortlyBelow(below.Height) {
-		return cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", address, historyPage, below.Height, below.Position)
+		return nodeclient.Call[[]rpc.Account](ctx, node, "getaddresshistory", address, historyPage, below.Height, below.Position)
 	}
-	return cmdutil.FetchPaymentPage(ctx, node, address, historyPage, below)
+	return nodeclient.FetchPaymentPage(ctx, node, address, historyPage, below)
 }
 
 func (h history) endsShortlyBelow(height uint64) bool {

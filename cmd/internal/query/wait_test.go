@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge"
 	"cairn/internal/datadir"
 	"cairn/rpc"
@@ -45,7 +46,7 @@ func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		k := &cmdutil.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}}
+		k := &nodeclient.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Agreement: cmdtest.Agreement(c.depths)}}
 		k.Facts = k.Agreement.Facts(rpc.Clean)
 		got := (&Waiter{Depth: c.depth, who: who}).newWaitResult(k)
 		if got.Result != c.want || got.Have != c.have || len(got.Nodes) != c.of || got.Yes != (c.want == Agreed) {

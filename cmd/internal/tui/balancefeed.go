@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 )
@@ -207,7 +207,7 @@ func (a balanceAnswer) holds(status *rpc.Status, q balanceQuery) bool {
 func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) balanceAnswer {
 	failure := balanceAnswer{balances: a.balances, at: q.now, failed: true}
 	if c.status == nil {
-		status, err := cmdutil.Call[rpc.Status](ctx, c.client, "getstatus")
+		status, err := nodeclient.Call[rpc.Status](ctx, c.client, "getstatus")
 		if err != nil {
 			return failure
 		}
@@ -216,7 +216,7 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) bal
 	if a.holds(c.status, q) {
 		return a
 	}
-	balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances", q.since)
+	balances, err := nodeclient.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances", q.since)
 	if err != nil {
 		return failure
 	}

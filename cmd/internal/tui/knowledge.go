@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
@@ -22,18 +22,18 @@ type knowledgeReader struct {
 	timeline *timeline
 	now      time.Time
 	tips     *rpc.Agreement
-	blocks   map[chain.Hash]*cmdutil.Knowledge // answers of this poll; nil for a block that the node does not know
+	blocks   map[chain.Hash]*nodeclient.Knowledge // answers of this poll; nil for a block that the node does not know
 }
 
 // lastAnswer is what a node has last said about a payment.
 type lastAnswer struct {
-	knowledge *cmdutil.Knowledge // nil if it is outdated
+	knowledge *nodeclient.Knowledge // nil if it is outdated
 	at        time.Time
 	block     chain.Hash // the block of the best chain that contained the payment; zero if there was none
 }
 
 // read returns the node's knowledge about a payment, or an equivalent one. The latter lacks the milestones.
-func (r *knowledgeReader) read(ctx context.Context, p *payment) (*cmdutil.Knowledge, error) {
+func (r *knowledgeReader) read(ctx context.Context, p *payment) (*nodeclient.Knowledge, error) {
 	if r.stillWaits(p.last) {
 		return p.last.knowledge, nil
 	}
@@ -42,7 +42,7 @@ func (r *knowledgeReader) read(ctx context.Context, p *payment) (*cmdutil.Knowle
 			return k, err
 		}
 	}
-	k, err := cmdutil.FetchKnowledge(ctx, r.node, p.id)
+	k, err := nodeclient.FetchKnowledge(ctx, r.node, p.id)
 	if err != nil {
 		return nil, err
 	}
@@ -59,15 +59,15 @@ func (r *knowledgeReader) stillWaits(last lastAnswer) bool {
 	if k == nil || k.State != "waiting" || r.now.Sub(last.at) >= waitingRefresh {
 		return false
 	}
-	return cmdutil.SameTips(&k.Agreement, r.tips)
+	return nodeclient.SameTips(&k.Agreement, r.tips)
 }
 
-func (r *knowledgeReader) readBlock(ctx context.Context, id chain.Hash) (*cmdutil.Knowledge, error) {
+func (r *knowledgeReader) readBlock(ctx context.Context, id chain.Hash) (*nodeclient.Knowledge, error) {
 	if k, asked := r.blocks[id]; asked {
 		return k, nil
 	}
-	k, err := cmdutil.FetchKnowledge(ctx, r.node, id)
-	if err != nil && !cmdutil.IsNotFound(err) {
+	k, err := nodeclient.FetchKnowledge(ctx, r.node, id)
+	if err != nil && !nodeclient.IsNotFound(err) {
 		return nil, err
 	}
 	r.blocks[id] = k
@@ -76,7 +76,7 @@ func (r *knowledgeReader) readBlock(ctx context.Context, id chain.Hash) (*cmduti
 
 // speaksForItsPayments reports whether a block's payments have its depth on every node. On a branch that excludes the
 // block, each of them may be confirmed, waiting or excluded.
-func speaksForItsPayments(k *cmdutil.Knowledge) bool {
+func speaksForItsPayments(k *nodeclient.Knowledge) bool {
 	excludes := func(o rpc.Opinion) bool { return query.DepthOf(o.Depth).N == converge.Off }
 	return query.DepthOf(k.Self.Depth).Reaches(1) && !slices.ContainsFunc(k.Peers, excludes)
 }

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/verdict"
@@ -48,10 +49,10 @@ func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []
 	}
 	nodes := make([]func() (*rpc.Client, error), len(v.Clients))
 	for i, client := range v.Clients {
-		nodes[i] = cmdutil.FixedNode(client)
+		nodes[i] = nodeclient.FixedNode(client)
 	}
 	var down func()
-	s.updates, down = cmdutil.WaitForEvents(ctx, nodes...)
+	s.updates, down = nodeclient.WaitForEvents(ctx, nodes...)
 	defer down()
 	return live(ctx, s)
 }
@@ -102,7 +103,7 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 		}
 		l.basis.Betrayed = l.basis.Betrayed || n.Status != nil && n.Status.Finality.Betrayed()
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout) // a node may have been paused since it answered
+	ctx, cancel := context.WithTimeout(ctx, nodeclient.NodeTimeout) // a node may have been paused since it answered
 	defer cancel()
 	if err := l.complete(ctx, s, c, l.readTx); err != nil {
 		return s, err
@@ -250,12 +251,12 @@ func (l *labSource) addChange(c lab.Change, links [][2]int) {
 // readTx combines what each node says about its own branch. The verdict is that of the viewpoint, but proof against the
 // validators counts from any node.
 func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneTx) error {
-	k, err := cmdutil.FetchKnowledge(ctx, l.v.Clients[s.Viewpoint], p.id)
+	k, err := nodeclient.FetchKnowledge(ctx, l.v.Clients[s.Viewpoint], p.id)
 	switch {
 	case err == nil:
 		tx.addKnowledge(k)
 		tx.Facts.Basis = k.Facts.Basis
-	case !cmdutil.IsNotFound(err):
+	case !nodeclient.IsNotFound(err):
 		return err
 	}
 	tx.Facts.Halted, tx.Facts.Betrayed = tx.Facts.Halted || l.basis.Halted, tx.Facts.Betrayed || l.basis.Betrayed
@@ -287,7 +288,7 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 
 // isDecidedWithoutSilentNodes reports whether only silent nodes keep the screen's facts from the viewpoint's verdict.
 // The viewpoint no longer waits for a node that has said goodbye, or that the user has dismissed.
-func isDecidedWithoutSilentNodes(own verdict.Facts, k *cmdutil.Knowledge) bool {
+func isDecidedWithoutSilentNodes(own verdict.Facts, k *nodeclient.Knowledge) bool {
 	if verdict.Of(own, verdict.Usual).Outcome != verdict.NotYet {
 		return false
 	}
@@ -296,7 +297,7 @@ func isDecidedWithoutSilentNodes(own verdict.Facts, k *cmdutil.Knowledge) bool {
 }
 
 // rivalDepthAt returns how deep the block that excludes a payment is below a tip, as far as k says, which may be nil.
-func rivalDepthAt(k *cmdutil.Knowledge, tip *block) (depth int64) {
+func rivalDepthAt(k *nodeclient.Knowledge, tip *block) (depth int64) {
 	if k == nil || tip == nil {
 		return 0
 	}

@@ -13,8 +13,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge"
 	"cairn/converge/verdict"
 	"cairn/lab"
@@ -337,8 +337,8 @@ func TestPollSkipsUnresponsiveNode(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 
-	defer func(before time.Duration) { cmdutil.NodeTimeout = before }(cmdutil.NodeTimeout)
-	cmdutil.NodeTimeout = 100 * time.Millisecond
+	defer func(before time.Duration) { nodeclient.NodeTimeout = before }(nodeclient.NodeTimeout)
+	nodeclient.NodeTimeout = 100 * time.Millisecond
 	silent = cmdtest.NewFakeNode(t)
 	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-t.Context().Done(); return cmdtest.HangUp }
 	if s := labview.NewPoller(cmdtest.Lab(t, silent)).Poll(t.Context()); s[0].Trouble != "no answer within 100ms" {

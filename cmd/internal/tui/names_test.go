@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -30,10 +31,10 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Answer("getpeerinfo", []rpc.Peer{})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: "/ip4/127.0.0.1/tcp/3/p2p/" + a.Peers[1].Peer}})
 	tx := cmdtest.ID("tx").String()
-	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", cmdutil.Offline,
+	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", nodeclient.Offline,
 		"\n"+valuetext.ShortPeer(a.Peers[2].Peer), "\n"+valuetext.ShortPeer(a.Peers[3].Peer))
 	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "node1 2 (this node), node2 2, node3 0, …")
-	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: cmdutil.NamesOf(&a)}
+	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: nodeclient.NamesOf(&a)}
 	var line strings.Builder
 	c.print(&line, terminal.Abbreviate)
 	if !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {
@@ -42,7 +43,7 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{Active: true})
 	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "keeps trying: node3, /ip4/127.0.0.1/tcp/3")
 	s := (&nodeSource{observer: newObserver(nil, maxShown)}).countedNodes(&rpc.ConvergenceInfo{Agreement: a})
-	if len(s) != 5 || s[2].Name != "node3" || s[2].Away != cmdutil.Offline || s[1].Away != "" {
+	if len(s) != 5 || s[2].Name != "node3" || s[2].Away != nodeclient.Offline || s[1].Away != "" {
 		t.Errorf("%+v", s)
 	}
 }
@@ -54,9 +55,9 @@ func TestPeersAreSortedByNameInNaturalOrder(t *testing.T) {
 			a.Peers[i].Agent = "cairn/1.0(" + name + ")"
 		}
 	}
-	names := cmdutil.NamesOf(&a)
+	names := nodeclient.NamesOf(&a)
 	var got []string
-	for _, o := range cmdutil.PeersByName(&a) {
+	for _, o := range nodeclient.PeersByName(&a) {
 		got = append(got, names.Label(o.Peer))
 	}
 	want := []string{"alice", "node1", "node2", "node10", valuetext.ShortPeer(a.Peers[1].Peer), valuetext.ShortPeer(a.Peers[4].Peer)}

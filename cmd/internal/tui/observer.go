@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge"
 	"cairn/converge/verdict"
 )
@@ -105,10 +105,10 @@ func (o *observer) addPayments(ctx context.Context, s *scene, c choice, read txR
 	o.payments.linkRivals()
 	for _, p := range shown {
 		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Earlier: p.earlier, Cells: make([]cell, len(s.Nodes)), ownName: s.ownName}
-		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
+		if err := read(ctx, s, p, &tx); nodeclient.IsNotFound(err) && !o.payments.isNamed(p) {
 			o.payments.drop(p)
 			continue
-		} else if err != nil && !cmdutil.IsNotFound(err) {
+		} else if err != nil && !nodeclient.IsNotFound(err) {
 			return err
 		}
 		addOutcome(s, p, &tx)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -306,7 +306,7 @@ func (p *payment) describe(ctx context.Context, s *scene) error {
 
 func (p *payment) describeFrom(ctx context.Context, s *scene, witness caller) error {
 	tx, err := call[*rpc.Tx](ctx, witness, "getrawtransaction", p.id, 1)
-	if cmdutil.IsNotFound(err) {
+	if nodeclient.IsNotFound(err) {
 		return nil
 	}
 	if teller := s.tellerFor(witness); err == nil && teller != witness {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -103,7 +103,7 @@ func (o *observer) rootOfMove(ctx context.Context, s *scene, node int, from, to 
 func (o *observer) fetchRoot(ctx context.Context, node caller, former *block) (*block, error) {
 	h, err := call[rpc.Header](ctx, node, "getblockheader", former.ID)
 	switch {
-	case cmdutil.IsNotFound(err):
+	case nodeclient.IsNotFound(err):
 		return nil, nil
 	case err != nil:
 		return nil, err

@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -31,7 +32,7 @@ const (
 type reporter struct {
 	source  *nodeSource
 	until   condition
-	updates *cmdutil.EventWaiter
+	updates *nodeclient.EventWaiter
 
 	last change // of the last successful poll
 	said []byte // last reported change as JSON, without the parts that are no news, for comparison with the next one
@@ -55,7 +56,7 @@ type change struct {
 	Traffic *rpc.Traffic `json:"traffic,omitempty"` // counts all payments, also those that do not fit into Txs
 	rpc.FinalityInfo
 
-	names        cmdutil.PeerNames
+	names        nodeclient.PeerNames
 	whyUnknown   string // describes each transaction in Unknown
 	summary      string // set only if more payments are unsettled than lines are printed
 	networkNews  string // set only if Network differs from the previous poll
@@ -97,7 +98,7 @@ type watched struct {
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
 // transactions have the depth that --until sets.
 func (r *reporter) run(ctx context.Context, tell func(*change) error) error {
-	var refusals cmdutil.Refusals
+	var refusals nodeclient.Refusals
 	for first := true; ; first = false {
 		s, err := r.source.next(ctx, choice{})
 		switch {
@@ -146,8 +147,8 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 	a := &s.Tips.Agreement
 	c := &change{
 		Height: a.Self.Height, Tip: s.Tips.ID, Undone: int(s.Undone), Came: int(s.Came), Waiting: s.Status.Pool.Count,
-		Nodes: nodeTips(a), Txs: []watched{}, Missing: query.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
-		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a), whyUnknown: s.whyUnknown(),
+		Nodes: nodeTips(a), Txs: []watched{}, Missing: nodeclient.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
+		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: nodeclient.NamesOf(a), whyUnknown: s.whyUnknown(),
 	}
 	c.networkNews = valuetext.Unless(c.Network == r.last.Network, "on network "+c.Network)
 	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
@@ -209,8 +210,8 @@ func (r *reporter) isLastReport(tx *sceneTx, v verdict.Verdict) bool {
 }
 
 func nodeTips(a *rpc.Agreement) (list []nodeTip) {
-	names := cmdutil.NamesOf(a)
-	for _, o := range cmdutil.CountedNodes(a) {
+	names := nodeclient.NamesOf(a)
+	for _, o := range nodeclient.CountedNodes(a) {
 		id := rpc.Clean(o.Peer)
 		list = append(list, nodeTip{id, names[id], o.Height, o.Tip})
 	}
@@ -218,7 +219,7 @@ func nodeTips(a *rpc.Agreement) (list []nodeTip) {
 }
 
 // exclusion says why the queried node's chain excludes a transaction. If it does not, exclusion returns "".
-func exclusion(k *cmdutil.Knowledge) string {
+func exclusion(k *nodeclient.Knowledge) string {
 	if d := k.Self.Depth; d != nil && *d == converge.Off {
 		return rpc.Clean(k.Reason)
 	}
@@ -254,7 +255,7 @@ func (c *change) print(out io.Writer, abbreviate func(string) string) {
 	terminal.WrapNote(out, indent+"  ", c.summary)
 }
 
-func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames, abbreviate func(string) string) {
+func (w *watched) print(out io.Writer, indent string, names nodeclient.PeerNames, abbreviate func(string) string) {
 	risk := ""
 	if w.Risk != nil && w.Verdict.Outcome != verdict.Final {
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",

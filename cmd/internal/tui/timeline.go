@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -53,12 +53,12 @@ type feed struct {
 
 // fetch requests a node's timeline since the last answer, with at most about so many payments, and the traffic.
 func (f *feed) fetch(ctx context.Context, node *rpc.Client, txs int) (*rpc.Timeline, error) {
-	return cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor, txs)
+	return nodeclient.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor, txs)
 }
 
 // fetchAll is like fetch, but returns all payments, and no traffic.
 func (f *feed) fetchAll(ctx context.Context, node *rpc.Client) (*rpc.Timeline, error) {
-	return cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor)
+	return nodeclient.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor)
 }
 
 func newTimeline() *timeline {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -45,7 +45,7 @@ func (u *unheardNode) Call(ctx context.Context, method string, out any, params .
 	ctx, cancel := context.WithTimeout(ctx, u.patience)
 	defer cancel()
 	err := u.client.Call(ctx, method, out, params...)
-	if err == nil || cmdutil.IsNotFound(err) {
+	if err == nil || nodeclient.IsNotFound(err) {
 		return err
 	}
 	u.failed = true

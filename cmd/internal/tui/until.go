@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/converge/verdict"
 )
@@ -80,14 +81,14 @@ func (c *condition) record(s *scene, trouble error) {
 
 // haveSameTips reports whether each node had the same tip in the answers about all transactions.
 func haveSameTips(txs []sceneTx) bool {
-	var first *cmdutil.Knowledge
+	var first *nodeclient.Knowledge
 	for _, tx := range txs {
 		k := tx.Knowledge
 		if k == nil {
 			continue
 		}
 		first = cmp.Or(first, k)
-		if !cmdutil.SameTips(&k.Agreement, &first.Agreement) {
+		if !nodeclient.SameTips(&k.Agreement, &first.Agreement) {
 			return false
 		}
 	}

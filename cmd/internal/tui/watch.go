@@ -12,6 +12,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/terminal"
 	"cairn/lab"
@@ -56,7 +57,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
-	search, err := env.NewAwaitedIDs(args, func(note string) { // also with --json, which prints nothing until all ids are found
+	search, err := nodeclient.NewAwaitedIDs(env, args, func(note string) { // also with --json, which prints nothing until all ids are found
 		fmt.Fprintln(env.Err, terminal.FitLines(env.Err, terminal.Printable(note)))
 	})
 	if err != nil {
@@ -113,7 +114,7 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 	r := reporter{source: newNodeSource(env, named, capacity), until: until}
 	r.source.textOnly, r.source.payments.onlyNew = true, until.onlyNew
 	var down func()
-	r.updates, down = cmdutil.WaitForEvents(env.Context(), env.Target().Dial)
+	r.updates, down = nodeclient.WaitForEvents(env.Context(), env.Target().Dial)
 	defer down()
 	err := r.run(env.Context(), func(c *change) error {
 		if env.JSON {
@@ -169,7 +170,7 @@ func watchNode(env *cmdutil.Env, s *screen, named []chain.Hash) error {
 	source.othersPayments = s.until.depth == 0 && len(named) == 0 // they would change the result of --until
 	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	var down func()
-	s.updates, down = cmdutil.WaitForEvents(env.Context(), env.Target().Dial)
+	s.updates, down = nodeclient.WaitForEvents(env.Context(), env.Target().Dial)
 	defer down()
 	first, err := s.source.next(env.Context(), choice{})
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
@@ -135,7 +136,7 @@ func prepareNewAddress(env *cmdutil.Env, w *wallet.Wallet) {
 // skipPaidAddresses advances the wallet's counters past the addresses that the node knows to be used. The file may be
 // an old copy, or have been restored without a node.
 func skipPaidAddresses(env *cmdutil.Env, w *wallet.Wallet) error {
-	if _, err := miningInfo(env); err != nil && !cmdutil.IsRefusal(err) { // unlike the search, this call has a time limit
+	if _, err := miningInfo(env); err != nil && !nodeclient.IsRefusal(err) { // unlike the search, this call has a time limit
 		return err
 	}
 	_, err := loadView(env, w, walletview.Options{})

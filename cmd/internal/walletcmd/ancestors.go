@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/node/mempool"
 	"cairn/rpc"
@@ -28,7 +28,7 @@ func (s *spender) fetchAncestors(parents []chain.Hash) (poolEntries, error) {
 	for i, id := range parents {
 		err := cmp.Or(calls[2*i].Err, calls[2*i+1].Err)
 		switch {
-		case cmdutil.IsRefusal(err): // a block has just confirmed the payment
+		case nodeclient.IsRefusal(err): // a block has just confirmed the payment
 		case err != nil:
 			return nil, err
 		default:

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -42,7 +43,7 @@ func (b *broadcast) fetchSpenders() (ids []chain.Hash, _ error) {
 	for _, in := range b.tx.Inputs {
 		coins = append(coins, rpc.Spent{Tx: in.Prev.Tx, Index: in.Prev.Index})
 	}
-	coins, err := cmdutil.Call[[]rpc.Spent](ctx, b.node, "gettxspendingprevout", coins)
+	coins, err := nodeclient.Call[[]rpc.Spent](ctx, b.node, "gettxspendingprevout", coins)
 	if err != nil { // the node, or a proxy before it, may refuse only this method
 		err = b.node.Call(ctx, "getstatus", nil)
 	}
@@ -94,7 +95,7 @@ func (b *broadcast) sendRecorded(w *wallet.Wallet) error {
 // send sends the payment to the node. The last argument of sendrawtransaction is 0, which turns off the node's own
 // limit on fees, because checkFee has already checked the fee.
 func (b *broadcast) send() error {
-	id, err := cmdutil.Call[chain.Hash](b.env.Context(), b.node, "sendrawtransaction", hex.EncodeToString(b.tx.Bytes()), 0)
+	id, err := nodeclient.Call[chain.Hash](b.env.Context(), b.node, "sendrawtransaction", hex.EncodeToString(b.tx.Bytes()), 0)
 	switch {
 	case errors.Is(err, rpc.TxInChain.Err()):
 		return nil

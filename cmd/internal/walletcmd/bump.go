@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
@@ -67,7 +68,7 @@ type replacementResult struct {
 }
 
 func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
-	id, err := env.ResolveID(args[0])
+	id, err := nodeclient.ResolveID(env, args[0])
 	if err != nil {
 		return err
 	}
@@ -207,7 +208,7 @@ func (s *spender) checkReplacement(b *broadcast, old original) error {
 	if isWaiting {
 		now.descendants, err = walletview.FetchDescendants(s.env.Context(), s.Node, id)
 	}
-	if !isWaiting || cmdutil.IsNotFound(err) {
+	if !isWaiting || nodeclient.IsNotFound(err) {
 		now, err = s.rereadOriginal(id)
 	}
 	if err != nil {
@@ -226,7 +227,7 @@ func (s *spender) checkReplacement(b *broadcast, old original) error {
 
 // replacementParams returns the parameters with which wallet.Replace replaces a payment.
 func (s *spender) replacementParams(old original) (wallet.Replacement, error) {
-	info, err := cmdutil.Call[rpc.PoolInfo](s.env.Context(), s.Node, "getmempoolinfo")
+	info, err := nodeclient.Call[rpc.PoolInfo](s.env.Context(), s.Node, "getmempoolinfo")
 	if err != nil {
 		return wallet.Replacement{}, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -43,7 +44,7 @@ func (s *spender) chooseClassmates(word string) (c classPayment, err error) {
 	if err == nil {
 		return c, nil
 	}
-	if net, failed := cmdutil.Call[rpc.NetworkInfo](s.env.Context(), s.Node, "getnetworkinfo"); failed == nil && !net.Active {
+	if net, failed := nodeclient.Call[rpc.NetworkInfo](s.env.Context(), s.Node, "getnetworkinfo"); failed == nil && !net.Active {
 		err = fmt.Errorf("%w; your node is disconnected: `cairn peers on` reconnects it", err)
 	}
 	return c, class.markIfNoClass(err)

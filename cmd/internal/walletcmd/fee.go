@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -44,7 +45,7 @@ func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, 
 	if !hasFixedRate(env) {
 		return estimateFeeRate(env.Context(), node, o.within)
 	}
-	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+	info, err := nodeclient.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
 	if err == nil && o.rate < uint64(info.MinFee) {
 		err = cmdutil.Usagef("%w %d: the node's mempool currently requires at least %d grains per 1000 bytes",
 			flagname.Wrong("fee-rate"), o.rate, info.MinFee)
@@ -59,14 +60,14 @@ func (s *spender) paysForAncestors() bool { return !hasFixedRate(s.env) }
 // estimateFeeRate returns the fee rate at which the node expects a payment to be confirmed within the given number of
 // blocks.
 func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.Amount, error) {
-	info, err := cmdutil.Call[rpc.PoolInfo](ctx, node, "getmempoolinfo")
+	info, err := nodeclient.Call[rpc.PoolInfo](ctx, node, "getmempoolinfo")
 	if err != nil {
 		return 0, err
 	}
-	guess, err := cmdutil.Call[struct {
+	guess, err := nodeclient.Call[struct {
 		FeeRate rpc.Amount // estimated fee rate in CRN per 1000 bytes; 0 if the node has no estimate
 	}](ctx, node, "estimatesmartfee", min(max(1, within), maxWithin))
-	if err != nil && !cmdutil.IsRefusal(err) {
+	if err != nil && !nodeclient.IsRefusal(err) {
 		return 0, err
 	}
 	return chain.Amount(max(cmp.Or(guess.FeeRate, usualFeeRate), info.MinFee)), nil

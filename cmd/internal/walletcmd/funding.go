@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -56,9 +57,9 @@ func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
 	if err != nil {
 		return rpc.MiningInfo{}, err
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
 	defer cancel()
-	return cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
+	return nodeclient.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
 }
 
 // minesFor reports whether a node's block rewards go to a wallet. Only the addresses that a node has recently

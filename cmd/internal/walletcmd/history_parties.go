@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
@@ -45,7 +46,7 @@ func isRemote(env *cmdutil.Env, node *rpc.Client) bool {
 	if n, err := t.Node(); err == nil { // it may be unlisted
 		own = append(own, n)
 	}
-	status, err := cmdutil.Call[rpc.Status](env.Context(), node, "getstatus")
+	status, err := nodeclient.Call[rpc.Status](env.Context(), node, "getstatus")
 	return err != nil || !slices.ContainsFunc(own, func(n localnode.Node) bool { return n.Last.PeerID == status.ID })
 }
 

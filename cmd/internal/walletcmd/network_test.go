@@ -24,7 +24,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/internal/datadir"
 	"cairn/regtest"
 	"cairn/rpc"
@@ -135,7 +135,7 @@ func result[T any](n *network, args ...string) T {
 
 func call[T any](n *network, method string, params ...any) T {
 	n.Helper()
-	out, err := cmdutil.Call[T](n.Context(), n.node, method, params...)
+	out, err := nodeclient.Call[T](n.Context(), n.node, method, params...)
 	n.must(err)
 	return out
 }

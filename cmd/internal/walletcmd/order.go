@@ -4,6 +4,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/valuetext"
 	"cairn/wallet/classmate"
 )
@@ -65,7 +66,7 @@ func (o *sendOptions) readOrder(s *spender, args []string) (order paymentOrder, 
 func (o *sendOptions) resolveName(s *spender, order *paymentOrder) error {
 	order.name, order.Address = order.Address, ""
 	nodes := s.env.Target().Nodes()
-	to, err := cmdutil.PayeeAddress(nodes, s.Params, order.name)
+	to, err := nodeclient.PayeeAddress(nodes, s.Params, order.name)
 	switch word, isPeer := classmate.CutPrefix(order.name); {
 	case err == nil:
 		order.Address = s.Params.FormatAddress(to)

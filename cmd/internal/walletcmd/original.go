@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
 	"cairn/internal/english"
@@ -60,7 +61,7 @@ func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old orig
 			err = v.Node.Call(env.Context(), "getmempoolentry", &old.entry, id)
 		}
 	}
-	if cmdutil.IsNotFound(err) { // the reading starts again, unless this is its last attempt
+	if nodeclient.IsNotFound(err) { // the reading starts again, unless this is its last attempt
 		err = fmt.Errorf("%v has just entered a block or been displaced, so no replacement was sent: `%s` shows which",
 			id, env.ToSameNode("cairn wallet history"))
 	}

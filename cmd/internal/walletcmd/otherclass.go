@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -60,9 +61,9 @@ func hasClassmate(ctx context.Context, n localnode.Node, word string) bool {
 	if err != nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, nodeclient.NodeTimeout)
 	defer cancel()
-	class, _ := cmdutil.Call[classmate.Class](ctx, client, "listclassmates") // after an error, it is empty
+	class, _ := nodeclient.Call[classmate.Class](ctx, client, "listclassmates") // after an error, it is empty
 	if !classmate.IsAll(word) {
 		class = class.Find(word)
 	}

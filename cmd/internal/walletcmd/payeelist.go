@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -130,7 +131,7 @@ func (r listReader) resolve(word string) (p payee, to chain.Address, err error) 
 	if to, err = r.params.ParseAddress(word); err == nil {
 		return p, to, nil
 	}
-	to, err = cmdutil.PayeeAddress(r.nodes, r.params, word)
+	to, err = nodeclient.PayeeAddress(r.nodes, r.params, word)
 	if err == nil || r.nodes.On(r.params).HasPayee(word) {
 		return payee{Name: word}, to, err
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/advice"
@@ -25,7 +25,7 @@ type roster struct {
 
 // fetchRoster requests the class from the node, sorted by name.
 func (s *spender) fetchRoster() (roster, error) {
-	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
+	class, err := nodeclient.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	self, _ := s.env.Target().AnsweringNode()
 	return roster{class, s.Params, s.env.Target().Nodes(), self}, err

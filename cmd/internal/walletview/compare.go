@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -27,7 +27,7 @@ func (v *View) compareWithNode(ctx context.Context, changed changes, held []*cha
 	for i, a := range list {
 		calls[i] = rpc.BatchCall{Method: "getaddresshistory", Params: []any{v.Params.FormatAddress(a.key), maxLaterRewards + 1}, Out: &pages[i]}
 	}
-	if err := cmdutil.CallAll(ctx, v.Node, calls); err != nil {
+	if err := nodeclient.CallAll(ctx, v.Node, calls); err != nil {
 		return consistent, err
 	}
 	for i, a := range list {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge/txstate"
 	"cairn/rpc"
 )
@@ -17,7 +17,7 @@ func FetchDescendants(ctx context.Context, node *rpc.Client, id chain.Hash) ([]c
 	if err != nil {
 		return nil, err
 	}
-	pooled, err := cmdutil.Call[[]chain.Hash](ctx, node, "getmempooldescendants", id)
+	pooled, err := nodeclient.Call[[]chain.Hash](ctx, node, "getmempooldescendants", id)
 	return append(pooled, furtherDescendants(held, id, pooled)...), err
 }
 
@@ -26,7 +26,7 @@ func FetchDescendants(ctx context.Context, node *rpc.Client, id chain.Hash) ([]c
 // its coins is missing.
 func (l *Ledger) Descendants(id chain.Hash, state txstate.State) (ids []chain.Hash, err error) {
 	if state.Live() {
-		if ids, err = cmdutil.Call[[]chain.Hash](l.ctx, l.view.Node, "getmempooldescendants", id); err != nil {
+		if ids, err = nodeclient.Call[[]chain.Hash](l.ctx, l.view.Node, "getmempooldescendants", id); err != nil {
 			return nil, err
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -12,7 +12,7 @@ import (
 // journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads the
 // blocks of each reorganisation once.
 func (l *Ledger) journalDisconnectedTxs() error {
-	reorgs, err := cmdutil.Call[[]rpc.ReorgRecord](l.ctx, l.view.Node, "getreorgs")
+	reorgs, err := nodeclient.Call[[]rpc.ReorgRecord](l.ctx, l.view.Node, "getreorgs")
 	if err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func (l *Ledger) journalDisconnectedTxs() error {
 			continue
 		}
 		undone, err := l.undoneBlocks(&r)
-		if err != nil && !cmdutil.IsNotFound(err) {
+		if err != nil && !nodeclient.IsNotFound(err) {
 			return err
 		}
 		for _, id := range slices.Backward(undone) {
@@ -50,7 +50,7 @@ func (l *Ledger) journalDisconnectedTxs() error {
 func (l *Ledger) undoneBlocks(r *rpc.ReorgRecord) ([]chain.Hash, error) {
 	ids := r.Undone
 	for 0 < len(ids) && len(ids) < r.Depth {
-		older, err := cmdutil.SomeAncestors(l.ctx, l.view.Node, ids[len(ids)-1], r.Ancestor.Height)
+		older, err := nodeclient.SomeAncestors(l.ctx, l.view.Node, ids[len(ids)-1], r.Ancestor.Height)
 		if err != nil || len(older) == 0 {
 			return ids, err
 		}
@@ -76,7 +76,7 @@ func (l *Ledger) unrecordedTxsOfBlocks(ids []chain.Hash) (list []wallet.Record, 
 			switch {
 			case c.Err == nil:
 				list = append(list, l.unrecordedTxs(blocks[i])...)
-			case !cmdutil.IsNotFound(c.Err): // a repair of the database may have lost the block
+			case !nodeclient.IsNotFound(c.Err): // a repair of the database may have lost the block
 				return nil, c.Err
 			}
 		}

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
 // fetchHeld requests the payments that the node will add to its mempool when it can.
 func fetchHeld(ctx context.Context, node *rpc.Client) (held []*chain.Tx, _ error) {
-	list, err := cmdutil.Call[[]rpc.HeldTx](ctx, node, "getheldtransactions")
+	list, err := nodeclient.Call[[]rpc.HeldTx](ctx, node, "getheldtransactions")
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
 	"cairn/rpc"
@@ -155,7 +155,7 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 			calls = append(calls, rpc.BatchCall{Method: "getaddresshistory", Params: params, Out: new([]rpc.Account)})
 		}
 	}
-	err := cmdutil.CallAll(l.ctx, v.Node, calls)
+	err := nodeclient.CallAll(l.ctx, v.Node, calls)
 	payments := map[chain.Hash]*Entry{}
 	for _, c := range calls {
 		v.addPage(payments, slices.DeleteFunc(*c.Out.(*[]rpc.Account), func(item rpc.Account) bool {
@@ -172,8 +172,8 @@ func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settle
 	v := l.view
 	settled = map[uint64]bool{}
 	if len(v.settled) > 0 {
-		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", v.settledBy)
-		if err != nil && !cmdutil.IsRefusal(err) {
+		header, err := nodeclient.Call[rpc.Header](l.ctx, v.Node, "getblockheader", v.settledBy)
+		if err != nil && !nodeclient.IsRefusal(err) {
 			return nil, err
 		}
 		if header.Confirmations < verdict.UsualDepth {
@@ -242,9 +242,9 @@ func newestFirst(a, b *Entry) int {
 // mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones of a
 // scope on the best chain.
 func (l *Ledger) mempoolAndChainEntries(limit int, scope Scope) (map[chain.Hash]*Entry, error) {
-	fetch := cmdutil.CallAll
+	fetch := nodeclient.CallAll
 	if scope == OnlyPayments {
-		fetch = cmdutil.FetchPaymentPages
+		fetch = nodeclient.FetchPaymentPages
 	}
 	v, size := l.view, min(limit, maxPage)
 	addresses := v.recentlyActiveAddresses(limit, scope)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -79,8 +79,8 @@ type spenderScan struct {
 // nextPage returns an empty page at the end of the history.
 func (s *spenderScan) nextPage(ctx context.Context, node *rpc.Client) (page []rpc.Account, err error) {
 	if s.pages == 1 {
-		summary, err := cmdutil.Call[rpc.AddressSummary](ctx, node, "getaddresssummary", s.address)
-		if err != nil && !cmdutil.IsRefusal(err) { // the node refuses a summary with too many coins
+		summary, err := nodeclient.Call[rpc.AddressSummary](ctx, node, "getaddresssummary", s.address)
+		if err != nil && !nodeclient.IsRefusal(err) { // the node refuses a summary with too many coins
 			return nil, err
 		}
 		s.payments = slices.DeleteFunc(summary.Payments, s.hasPassed)
@@ -91,9 +91,9 @@ func (s *spenderScan) nextPage(ctx context.Context, node *rpc.Client) (page []rp
 		page = s.payments[:min(scanPage, len(s.payments))]
 		s.payments = s.payments[len(page):]
 	case s.pages > 1:
-		page, err = cmdutil.FetchPaymentPage(ctx, node, s.address, scanPage, s.below)
+		page, err = nodeclient.FetchPaymentPage(ctx, node, s.address, scanPage, s.below)
 	default:
-		page, err = cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", s.address, scanPage, s.below.Height, s.below.Position)
+		page, err = nodeclient.Call[[]rpc.Account](ctx, node, "getaddresshistory", s.address, scanPage, s.below.Height, s.below.Position)
 	}
 	if err != nil || len(page) == 0 || s.hasPassed(page[len(page)-1]) {
 		return nil, err

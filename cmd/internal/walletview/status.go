@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge/stall"
 	"cairn/rpc"
 )
@@ -28,7 +28,7 @@ func fetchStatus(ctx context.Context, node *rpc.Client) (rpc.Status, error) {
 }
 
 func currentStatus(ctx context.Context, node *rpc.Client) (rpc.Status, error) {
-	return cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	return nodeclient.Call[rpc.Status](ctx, node, "getstatus")
 }
 
 func isBrieflyBehind(s *rpc.Status) bool {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
 )
 
@@ -19,7 +19,7 @@ func (t *Tracker) sumOf(ctx context.Context, h holdings, since uint64) (*rpc.Bal
 	if err := t.addConfirmedFlows(ctx, f, h, since); err != nil || len(f) > maxSummed {
 		return nil, err
 	}
-	if err := t.fetchFees(ctx, f); cmdutil.IsNotFound(err) {
+	if err := t.fetchFees(ctx, f); nodeclient.IsNotFound(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (t *Tracker) addConfirmedFlows(ctx context.Context, f flows, h holdings, si
 	for len(queue) > 0 && len(f) <= maxSummed {
 		batch := queue[:min(len(queue), rpc.MaxBatch)]
 		queue = queue[len(batch):]
-		if err := cmdutil.CallAll(ctx, t.Node, batch); err != nil {
+		if err := nodeclient.CallAll(ctx, t.Node, batch); err != nil {
 			return err
 		}
 		for _, c := range batch {
@@ -142,7 +142,7 @@ func (t *Tracker) fetchFees(ctx context.Context, f flows) error {
 			calls = append(calls, rpc.BatchCall{Method: "getrawtransaction", Params: []any{id, 1}, Out: new(rpc.Tx)})
 		}
 	}
-	err := cmdutil.CallAll(ctx, t.Node, calls)
+	err := nodeclient.CallAll(ctx, t.Node, calls)
 	for _, c := range calls {
 		if tx := c.Out.(*rpc.Tx); tx.Fee != nil {
 			t.fees[tx.ID] = *tx.Fee

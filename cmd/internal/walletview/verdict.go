@@ -7,7 +7,7 @@ import (
 	"sort"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/converge"
 	"cairn/converge/txstate"
 	"cairn/converge/verdict"
@@ -25,15 +25,15 @@ func (v *View) whyIncomplete(ctx context.Context, progress *rpc.Sync) (string, e
 	case v.Behind:
 		return "the node is behind", nil
 	}
-	id, err := cmdutil.Call[chain.Hash](ctx, v.Node, "getblockhash", v.Height-min(v.Height, verdict.UsualDepth-1))
-	if cmdutil.IsRefusal(err) { // the chain has just become shorter
+	id, err := nodeclient.Call[chain.Hash](ctx, v.Node, "getblockhash", v.Height-min(v.Height, verdict.UsualDepth-1))
+	if nodeclient.IsRefusal(err) { // the chain has just become shorter
 		return "", nil
 	}
 	if err != nil {
 		return "", err
 	}
 	v.deepBlock = id
-	k, err := cmdutil.FetchKnowledge(ctx, v.Node, id)
+	k, err := nodeclient.FetchKnowledge(ctx, v.Node, id)
 	if err != nil {
 		return "", err
 	}
@@ -58,8 +58,8 @@ func (l *Ledger) fetchFacts(id chain.Hash) (verdict.Facts, error) {
 	if f, asked := l.known[id]; asked {
 		return f, nil
 	}
-	k, err := cmdutil.FetchKnowledge(l.ctx, l.view.Node, id)
-	if cmdutil.IsNotFound(err) {
+	k, err := nodeclient.FetchKnowledge(l.ctx, l.view.Node, id)
+	if nodeclient.IsNotFound(err) {
 		return verdict.Facts{}, nil
 	}
 	if err != nil {

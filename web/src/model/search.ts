@@ -1,4 +1,4 @@
-// Looks up the search field's input. Shortened IDs are read as by ResolveID of package cmdutil.
+// Looks up the search field's input. Shortened IDs are read as by ResolveID of package nodeclient.
 import type { RpcReorgRecord } from '../sources/goTypes'
 import type { TimelineUpdate, Tx } from '../sources/rpcTypes'
 import { hasFailed, RpcError, type RpcCall } from '../sources/source'

@@ -1,13 +1,12 @@
-package cmdutil
+package nodeclient
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"strings"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
 	"cairn/internal/english"
@@ -22,8 +21,8 @@ const (
 
 // ResolveID parses an argument that is the id of a transaction or block. The id may have been copied from a text. If
 // it is abbreviated, exactly one id that the node or the wallet knows must match.
-func (env *Env) ResolveID(s string) (chain.Hash, error) {
-	ids, err := env.ResolveIDs([]string{s})
+func ResolveID(env *cmdutil.Env, s string) (chain.Hash, error) {
+	ids, err := ResolveIDs(env, []string{s})
 	if err != nil {
 		return chain.Hash{}, err
 	}
@@ -31,8 +30,8 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 }
 
 // ResolveIDs is like ResolveID for several arguments.
-func (env *Env) ResolveIDs(args []string) ([]chain.Hash, error) {
-	s, err := env.newIDSearch(args)
+func ResolveIDs(env *cmdutil.Env, args []string) ([]chain.Hash, error) {
+	s, err := newIDSearch(env, args)
 	if err != nil {
 		return nil, err
 	}
@@ -57,17 +56,17 @@ func DescribeNoMatch(short rpc.ShortID) string {
 
 // UnknownID returns the error for an id that a node does not know. If something may have kept it from the node, the
 // error names that cause, as `cairn wait` does. Otherwise it has the given text.
-func (env *Env) UnknownID(node *rpc.Client, id any, otherwise string) error {
+func UnknownID(env *cmdutil.Env, node *rpc.Client, id any, otherwise string) error {
 	tip, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
 	if err != nil {
-		return Unknown(errors.New(otherwise))
+		return cmdutil.Unknown(errors.New(otherwise))
 	}
 	cause := tip.StallOfDelivery(true)
 	if cause == nil || cause.Code == stall.NoPeers { // a single node is often alone on purpose
-		return Unknown(errors.New(otherwise))
+		return cmdutil.Unknown(errors.New(otherwise))
 	}
 	why := env.MessageOfNode(cause.Text, rpc.Clean(cause.NodeFlags))
-	return Unknown(fmt.Errorf("the node does not know %v, which may not have reached it: %s", id, why))
+	return cmdutil.Unknown(fmt.Errorf("the node does not know %v, which may not have reached it: %s", id, why))
 }
 
 // IsID reports whether an argument has the form of a full or an abbreviated id.
@@ -90,13 +89,4 @@ func JoinIDs(ids []chain.Hash) string {
 // someOf lists up to fewCandidates ids, and says if there are others.
 func someOf(found []string) string {
 	return strings.Join(found[:min(len(found), fewCandidates)], " or ") + valuetext.Unless(len(found) <= fewCandidates, " or another")
-}
-
-// CallAll sends several calls to the node in one batch. If any call fails, it returns the first error.
-func CallAll(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error {
-	err := node.CallBatch(ctx, calls)
-	for _, c := range calls {
-		err = cmp.Or(err, c.Err)
-	}
-	return err
 }

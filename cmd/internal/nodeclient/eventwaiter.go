@@ -1,12 +1,12 @@
-package cmdutil
+package nodeclient
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
@@ -41,7 +41,7 @@ func WaitForEvents(ctx context.Context, nodes ...func() (*rpc.Client, error)) (b
 // followNodeEvents follows the events of one node. Whenever the connection is lost, it subscribes again. It
 // ignores errors, because the caller still polls a node whose events cannot be received.
 func (w *EventWaiter) followNodeEvents(ctx context.Context, dial func() (*rpc.Client, error)) {
-	for ok := true; ok; ok = Sleep(ctx, followRetry) {
+	for ok := true; ok; ok = cmdutil.Sleep(ctx, followRetry) {
 		node, err := dial()
 		if err != nil {
 			continue
@@ -73,7 +73,7 @@ func (w *EventWaiter) notify() {
 // Wait returns false.
 func (w *EventWaiter) Wait(ctx context.Context, often, seldom time.Duration) bool {
 	if w == nil {
-		return Sleep(ctx, often)
+		return cmdutil.Sleep(ctx, often)
 	}
 	if w.following.Load() == w.nodes {
 		often = seldom
@@ -84,19 +84,6 @@ func (w *EventWaiter) Wait(ctx context.Context, often, seldom time.Duration) boo
 	case <-time.After(often):
 		return true
 	case <-w.news:
-		return Sleep(ctx, eventGap)
+		return cmdutil.Sleep(ctx, eventGap)
 	}
 }
-
-// Sleep waits for the given duration. If ctx ends first, Sleep returns false immediately.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
-
-// Interrupted reports whether the user has interrupted the command. It returns false after a timeout.
-func Interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }

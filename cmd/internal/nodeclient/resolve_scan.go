@@ -1,4 +1,4 @@
-package cmdutil
+package nodeclient
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
@@ -21,7 +22,7 @@ type chainScan struct {
 }
 
 // readNew passes the ids in the unread blocks to visit, a page at a time and newest first, until it returns false.
-func (s *chainScan) readNew(ctx context.Context, env *Env, node *rpc.Client, visit func([]chain.Hash) bool) error {
+func (s *chainScan) readNew(ctx context.Context, env *cmdutil.Env, node *rpc.Client, visit func([]chain.Hash) bool) error {
 	tip, err := Call[chain.Hash](ctx, node, "getbestblockhash")
 	if err != nil || tip == s.tip {
 		return err

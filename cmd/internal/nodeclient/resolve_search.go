@@ -1,4 +1,4 @@
-package cmdutil
+package nodeclient
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -20,7 +21,7 @@ const retryEvery = time.Second
 // An IDSearch finds the whole ids for the arguments of a command, among those of the node and of the wallet. The node's
 // index has only the ends of ids, so for a beginning, the search continues with the best chain.
 type IDSearch struct {
-	env   *Env
+	env   *cmdutil.Env
 	args  []*idArgument
 	note  func(string) // reports what is sought and found; nil unless the command waits
 	scan  chainScan
@@ -52,7 +53,7 @@ func (a *idArgument) needsScan() bool {
 	return a.isMissing()
 }
 
-func (env *Env) newIDSearch(args []string) (*IDSearch, error) {
+func newIDSearch(env *cmdutil.Env, args []string) (*IDSearch, error) {
 	s := &IDSearch{env: env}
 	for _, arg := range args {
 		word := valuetext.Sanitize(arg)
@@ -64,7 +65,7 @@ func (env *Env) newIDSearch(args []string) (*IDSearch, error) {
 		case isShort:
 			s.args = append(s.args, &idArgument{short: short})
 		default:
-			return nil, Usagef("%q is not an id: %w", arg, err)
+			return nil, cmdutil.Usagef("%q is not an id: %w", arg, err)
 		}
 	}
 	return s, nil
@@ -72,14 +73,14 @@ func (env *Env) newIDSearch(args []string) (*IDSearch, error) {
 
 // NewAwaitedIDs parses the arguments of a command that waits for ids, which may not have reached the node yet. The
 // search calls note to say that it looks for an id, and which one it has found.
-func (env *Env) NewAwaitedIDs(args []string, note func(string)) (*IDSearch, error) {
-	s, err := env.newIDSearch(args)
+func NewAwaitedIDs(env *cmdutil.Env, args []string, note func(string)) (*IDSearch, error) {
+	s, err := newIDSearch(env, args)
 	if err != nil {
 		return nil, err
 	}
 	for _, a := range s.missing() {
 		if a.short.Digits() < ShownDigits {
-			return nil, Usagef("%v could match another payment or block by chance: give at least eight digits of the id", a.short)
+			return nil, cmdutil.Usagef("%v could match another payment or block by chance: give at least eight digits of the id", a.short)
 		}
 	}
 	s.note = note
@@ -125,9 +126,9 @@ func (s *IDSearch) whyMissing() error {
 	}
 	node, err := s.env.Target().Dial()
 	if err != nil {
-		return Unknown(err)
+		return cmdutil.Unknown(err)
 	}
-	return s.env.UnknownID(node, short, DescribeNoMatch(short))
+	return UnknownID(s.env, node, short, DescribeNoMatch(short))
 }
 
 func (s *IDSearch) missing() []*idArgument {
@@ -142,14 +143,14 @@ func (s *IDSearch) Start(ctx context.Context) error {
 	}
 	node, err := s.env.Target().Dial()
 	if err != nil {
-		return Unknown(err)
+		return cmdutil.Unknown(err)
 	}
 	for _, a := range sought {
 		if err := a.askNode(ctx, node); err != nil {
-			return Unknown(err)
+			return cmdutil.Unknown(err)
 		}
 	}
-	for _, r := range s.env.journalRecords() {
+	for _, r := range journalRecords(s.env) {
 		addToAll(sought, r.ID())
 	}
 	s.noteMissing()
@@ -160,7 +161,7 @@ func (s *IDSearch) Start(ctx context.Context) error {
 	case s.note != nil: // the node may be restarting, and Retry repeats the scan
 		return nil
 	}
-	return Unknown(err)
+	return cmdutil.Unknown(err)
 }
 
 // Retry searches for the missing ids again, unless the last attempt has only just ended. It asks the node's index only
@@ -188,7 +189,7 @@ func (s *IDSearch) Await(ctx context.Context) error {
 	}
 	var refusals Refusals
 	for len(s.missing()) > 0 {
-		if !Sleep(ctx, retryEvery) {
+		if !cmdutil.Sleep(ctx, retryEvery) {
 			return ctx.Err()
 		}
 		node, err := s.env.Target().Dial()
@@ -243,17 +244,19 @@ func (s *IDSearch) finish(ctx context.Context, node *rpc.Client, err error) erro
 	return err
 }
 
-var errAmbiguous = errors.New("ambiguous id")
+type ambiguousError struct{ error }
+
+func (e *ambiguousError) Unwrap() error { return e.error }
 
 // IsAmbiguous reports whether a search has failed because an abbreviated id matches several.
-func IsAmbiguous(err error) bool { return errors.Is(err, errAmbiguous) }
+func IsAmbiguous(err error) bool { return errors.As(err, new(*ambiguousError)) }
 
 // ambiguity returns the error for the first argument with several matches, or nil if there is none.
 func (s *IDSearch) ambiguity() error {
 	for _, a := range s.args {
 		if len(a.matches) > 1 {
 			some := someOf(strings.Fields(JoinIDs(a.matches)))
-			return marked(Usagef("%v is ambiguous, it may be %s: give more digits", a.short, some), errAmbiguous)
+			return &ambiguousError{cmdutil.Usagef("%v is ambiguous, it may be %s: give more digits", a.short, some)}
 		}
 	}
 	return nil
@@ -295,7 +298,7 @@ func kindOf(ctx context.Context, node *rpc.Client, id chain.Hash) string {
 
 // journalRecords returns the payments and rewards that the wallet's history lists even if the node has forgotten them.
 // It returns none if there is no readable wallet, because most commands that accept an id need none.
-func (env *Env) journalRecords() []wallet.Record {
+func journalRecords(env *cmdutil.Env) []wallet.Record {
 	path, err := env.Target().WalletPath()
 	if err != nil {
 		return nil

@@ -1,4 +1,4 @@
-package cmdutil
+package nodeclient
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/converge/verdict"
 	"cairn/rpc"
 )
@@ -60,7 +61,7 @@ func knowledgeOf(info rpc.ConvergenceInfo, err error) (*Knowledge, error) {
 		return nil, err
 	}
 	if info.Basis == nil { // a verdict without it would assume that nothing is wrong
-		return nil, errOldNode
+		return nil, cmdutil.ErrOldNode
 	}
 	sorted := info.Agreement
 	sorted.Peers = PeersByName(&sorted)

@@ -1,4 +1,4 @@
-package cmdutil
+package nodeclient
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
@@ -23,19 +24,19 @@ var ErrNoSuchPeer = errors.New("no peer is called")
 // ResolvePeer returns the id or address of the peer that an argument specifies. The argument may also be the last
 // characters of an id, or a name: that of a peer, of a banned one, or of one of the user's nodes. With
 // classmate.Prefix, it means the node that `cairn send` would pay.
-func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
+func ResolvePeer(env *cmdutil.Env, node *rpc.Client, s string) (string, error) {
 	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // Sanitize would remove the first bracket of [::1]:29421
 		return at.String(), nil
 	}
 	word := valuetext.Sanitize(s)
 	if name, ok := classmate.CutPrefix(word); ok && !isPort(name) { // a host may be called peer
-		return env.resolveClassmate(node, name)
+		return resolveClassmate(env, node, name)
 	}
 	_, notAddress := netip.ParseAddr(word)
 	if notAddress == nil || strings.Contains(word, "/") || IsPeerID(word) {
 		return word, nil
 	}
-	agents, err := env.knownAgents(node)
+	agents, err := knownAgents(env, node)
 	if err != nil {
 		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
 	}
@@ -48,9 +49,9 @@ func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
-		return "", Usagef("%s is ambiguous, it may be %s: give the id", s, someOf(found))
+		return "", cmdutil.Usagef("%s is ambiguous, it may be %s: give the id", s, someOf(found))
 	case !localnode.IsName(word):
-		return PeerAddress(word), nil
+		return cmdutil.PeerAddress(word), nil
 	case errors.Is(notOwn, localnode.ErrUnknown):
 		return "", fmt.Errorf("%w %q%s, and %w", ErrNoSuchPeer, word, listNames(agents), notOwn)
 	case notOwn != nil:
@@ -68,9 +69,9 @@ func isPort(word string) bool {
 
 // resolveClassmate returns the id of the classmate that a word without classmate.Prefix means. A banned or dismissed
 // node may have left the class, and is then looked up among the peers.
-func (env *Env) resolveClassmate(node *rpc.Client, word string) (string, error) {
+func resolveClassmate(env *cmdutil.Env, node *rpc.Client, word string) (string, error) {
 	if classmate.IsAll(word) {
-		return "", Usagef("%s%s is only for payments: name one node", classmate.Prefix, word)
+		return "", cmdutil.Usagef("%s%s is only for payments: name one node", classmate.Prefix, word)
 	}
 	class, err := Call[classmate.Class](env.Context(), node, "listclassmates")
 	if err != nil {
@@ -81,7 +82,7 @@ func (env *Env) resolveClassmate(node *rpc.Client, word string) (string, error) 
 		found = append(found, rpc.Clean(n.ID))
 	}
 	if len(found) == 0 {
-		agents, err := env.knownAgents(node)
+		agents, err := knownAgents(env, node)
 		if err != nil {
 			return "", err
 		}
@@ -93,14 +94,14 @@ func (env *Env) resolveClassmate(node *rpc.Client, word string) (string, error) 
 	case 1:
 		return found[0], nil
 	}
-	return "", Usagef("%s%s is ambiguous, it may be %s: give the id", classmate.Prefix, word, someOf(found))
+	return "", cmdutil.Usagef("%s%s is ambiguous, it may be %s: give the id", classmate.Prefix, word, someOf(found))
 }
 
 // IsPeerID reports whether a word looks like the id of a Cairn node.
 func IsPeerID(word string) bool { return strings.HasPrefix(word, "12D3KooW") }
 
 // knownAgents returns the user agents of the peers that a node knows or has banned, by id.
-func (env *Env) knownAgents(node *rpc.Client) (map[string]string, error) {
+func knownAgents(env *cmdutil.Env, node *rpc.Client) (map[string]string, error) {
 	info, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package cmdutil
+package nodeclient
 
 import (
 	"cmp"
@@ -104,4 +104,14 @@ func (n PeerNames) Prefixed(id, told string) string {
 		return name + ", " + rpc.Clean(told)
 	}
 	return rpc.Clean(told)
+}
+
+// MissingPeers returns the ids of the peers that count although they are not connected.
+func MissingPeers(a *rpc.Agreement) (ids []string) {
+	for _, o := range PeersByName(a) {
+		if o.Missing() {
+			ids = append(ids, rpc.Clean(o.Peer))
+		}
+	}
+	return ids
 }
