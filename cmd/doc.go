@@ -39,6 +39,7 @@
 //	internal/walletview     a wallet's coins, balance, used addresses and history as one node reports them, with a
 //	                        cache
 //	internal/nodeclient     asks a node, and resolves abbreviated ids and names
+//	internal/subprocess     runs other programs: children, detached processes, the pager and the browser
 //	internal/terminal       text that fits the terminal: wrapping, tables, lists and progress bars
 //	internal/valuetext      formats and parses values, such as durations, hash rates and probabilities
 //	internal/invoice        reads and writes payment requests

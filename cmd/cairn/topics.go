@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/hint"
+	"cairn/cmd/internal/subprocess"
 	"cairn/cmd/internal/terminal"
 	"cairn/docs"
 	"cairn/internal/spelling"
@@ -96,7 +97,7 @@ func runHelp(cmd *cobra.Command, args []string, showAll func()) error {
 func pageHelp(help, cmd *cobra.Command, write func()) error {
 	env := cmdutil.NewEnv(help)
 	env.JSON = false // a command's help has no such form
-	return env.ShowPaged(nil, func(w io.Writer) {
+	return subprocess.ShowPaged(env, nil, func(w io.Writer) {
 		defer cmd.SetOut(cmd.OutOrStdout())
 		cmd.SetOut(w)
 		write()
@@ -154,7 +155,7 @@ func (t topic) show(env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	return env.ShowPaged(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
+	return subprocess.ShowPaged(env, map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
 		page := &terminal.OutputBuffer{Width: limitWidth(w, topicWidth)}
 		writePlainText(page, text, t.page)
 		fmt.Fprint(terminal.Verbatim(w), page) // it contains code

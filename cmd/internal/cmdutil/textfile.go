@@ -10,8 +10,8 @@ import (
 	"cairn/internal/sheet"
 )
 
-// maxTextFile is the maximum size of a text file in bytes.
-const maxTextFile = 4 << 20
+// MaxTextFile is the maximum size of a text file in bytes.
+const MaxTextFile = 4 << 20
 
 // ReadText reads a text file, or standard input if path is "-". The text may be in UTF-8 or UTF-16. The returned text
 // is in UTF-8 without a byte-order mark, and all lines end with \n.
@@ -25,12 +25,12 @@ func ReadText(path string, stdin io.Reader) (string, error) {
 		defer f.Close()
 		from = f
 	}
-	raw, err := io.ReadAll(io.LimitReader(from, maxTextFile+1))
+	raw, err := io.ReadAll(io.LimitReader(from, MaxTextFile+1))
 	if err != nil {
 		return "", err
 	}
-	if len(raw) > maxTextFile {
-		return "", fmt.Errorf("%s is larger than %d MB: check that it is the right file", path, maxTextFile>>20)
+	if len(raw) > MaxTextFile {
+		return "", fmt.Errorf("%s is larger than %d MB: check that it is the right file", path, MaxTextFile>>20)
 	}
 	text, err := sheet.Decode(raw)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/subprocess"
 	"cairn/internal/owner"
 	"cairn/lab"
 )
@@ -30,7 +31,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	defer log.Close()
 	args := append([]string{"lab", "up", "--no-watch", "--force"}, env.CommandLineFlags("detach", "no-watch", "force", "json")...)
 	fmt.Fprintln(log, labLog, cmdutil.ShellJoin(args))
-	keeper, err := cmdutil.NewDetached(log, args...)
+	keeper, err := subprocess.NewDetached(log, args...)
 	if err != nil {
 		return err
 	}

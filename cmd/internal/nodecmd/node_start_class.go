@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/subprocess"
 	"cairn/cmd/internal/target"
 	"cairn/converge/stall"
 	"cairn/internal/nodename"
@@ -59,7 +60,7 @@ func awaitRelayedClass(env *cmdutil.Env, n localnode.Node, tried []triedPeer) {
 	}
 	deadline := time.Now().Add(peerPatience)
 	for fetchState(env, n).pause.Is(stall.PauseNoClass) && slices.ContainsFunc(fetchStates(env, peers), isInClass) {
-		if time.Now().After(deadline) || !cmdutil.Sleep(env.Context(), cmdutil.PollInterval) {
+		if time.Now().After(deadline) || !cmdutil.Sleep(env.Context(), subprocess.PollInterval) {
 			return
 		}
 	}
@@ -102,7 +103,7 @@ func awaitClass(ctx context.Context, n localnode.Node, inviter string) (class cl
 			return class
 		}
 		isHeard := slices.ContainsFunc(tip.Peers, func(o rpc.Opinion) bool { return o.Peer == inviter && o.Counted && o.Recent() })
-		if isHeard && (tip.Basis == nil || !tip.Basis.Uninformed) || !cmdutil.Sleep(ctx, cmdutil.PollInterval) {
+		if isHeard && (tip.Basis == nil || !tip.Basis.Uninformed) || !cmdutil.Sleep(ctx, subprocess.PollInterval) {
 			return class
 		}
 	}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package cmdutil
+package subprocess
 
 import (
 	"errors"
@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"cairn/cmd/internal/cmdutil"
 )
 
 // A witness is an idle process in this program's process group. Its end shows whether a signal went to the whole group,
@@ -18,7 +20,7 @@ type witness struct {
 }
 
 // witnessPatience is how long a witness waits for a signal, because timeout signals this program before its group.
-const witnessPatience = sameRequest / 2
+const witnessPatience = cmdutil.SameRequest / 2
 
 func startWitness() witness {
 	cmd := exec.Command("/bin/sh", "-c", "trap '' QUIT; exec cat") // Ctrl-\ must not make it dump core

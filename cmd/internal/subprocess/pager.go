@@ -1,4 +1,4 @@
-package cmdutil
+package subprocess
 
 import (
 	"io"
@@ -9,12 +9,13 @@ import (
 	"strings"
 	"syscall"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/terminal"
 )
 
-// ShowPaged is like Show, for a long text. On a terminal, it opens the text in the user's pager, as git does. It prints
-// the text if there is no pager, or if that fails.
-func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
+// ShowPaged is like Env.Show, for a long text. On a terminal, it opens the text in the user's pager, as git does. It
+// prints the text if there is no pager, or if that fails.
+func ShowPaged(env *cmdutil.Env, result any, say func(io.Writer)) error {
 	command := pagerCommand()
 	if env.JSON || len(command) == 0 || !terminal.IsTerminal(env.Out) || terminal.InBackground(env.Out) {
 		return env.Show(result, say)
@@ -36,7 +37,7 @@ func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
 	defer signal.Reset(os.Interrupt)
 	_ = pager.Wait() // the pager reports its own errors
 	// A signal is no failure: Ctrl-C also reaches the shell, and a user who quits early breaks the pipes of a pipeline.
-	if code := pager.ProcessState.ExitCode(); code > 0 && code < ExitBySignal && env.Context().Err() == nil {
+	if code := pager.ProcessState.ExitCode(); code > 0 && code < cmdutil.ExitBySignal && env.Context().Err() == nil {
 		return env.Show(result, say)
 	}
 	return nil

@@ -1,4 +1,4 @@
-package cmdutil
+package subprocess
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/terminal"
 )
 
@@ -16,10 +17,10 @@ const (
 	killDelay      = 2 * time.Second  // from SIGTERM to the kill
 )
 
-// RunChild runs another program with this one's streams, and returns its exit code. A signal to this program interrupts
+// Run runs another program with this one's streams, and returns its exit code. A signal to this program interrupts
 // it. If it then does not exit in time, it is terminated, and at last killed. It is killed at once when forced ends
 // (see CatchForcedExit).
-func (env *Env) RunChild(forced context.Context, args, environ []string) (code int, _ error) {
+func Run(forced context.Context, env *cmdutil.Env, args, environ []string) (code int, _ error) {
 	child := exec.CommandContext(env.Context(), args[0], args[1:]...)
 	child.Env = environ
 	child.Stdin = env.In
@@ -32,7 +33,7 @@ func (env *Env) RunChild(forced context.Context, args, environ []string) (code i
 	var wasSubstituted bool     // whether the child has got an interrupt in place of another signal
 	child.Cancel = func() error {
 		sent, err := signals.interrupt(child.Process)
-		wasSubstituted = sent && env.isTerminating()
+		wasSubstituted = sent && env.IsTerminating()
 		termination = time.AfterFunc(terminateDelay, func() { _ = child.Process.Signal(syscall.SIGTERM) })
 		return err
 	}
@@ -54,7 +55,7 @@ func (env *Env) RunChild(forced context.Context, args, environ []string) (code i
 	// A suite has not passed if it exits with 0 on a signal that the user did not send to it. A trap with a plain `exit`
 	// does that, and so does unittest --catch.
 	if (wasTerminated || wasSubstituted) && child.ProcessState.Success() {
-		return ExitBySignal + int(syscall.SIGTERM), nil
+		return cmdutil.ExitBySignal + int(syscall.SIGTERM), nil
 	}
 	return exitCode(child.ProcessState), nil
 }
@@ -62,7 +63,7 @@ func (env *Env) RunChild(forced context.Context, args, environ []string) (code i
 // exitCode returns the exit code that a shell would report for a process that has ended.
 func exitCode(p *os.ProcessState) int {
 	if status, ok := p.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		return ExitBySignal + int(status.Signal())
+		return cmdutil.ExitBySignal + int(status.Signal())
 	}
 	return p.ExitCode()
 }

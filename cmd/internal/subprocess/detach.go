@@ -1,4 +1,4 @@
-package cmdutil
+package subprocess
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/detach"
 )
 
@@ -65,7 +66,7 @@ func (d *Detached) logged() string {
 		return ""
 	}
 	defer f.Close()
-	text, _ := io.ReadAll(io.NewSectionReader(f, d.begin, maxTextFile)) // a part is better than nothing
+	text, _ := io.ReadAll(io.NewSectionReader(f, d.begin, cmdutil.MaxTextFile)) // a part is better than nothing
 	return string(text)
 }
 
