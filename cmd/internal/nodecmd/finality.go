@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
 	"cairn/internal/english"
@@ -177,7 +178,7 @@ func printVoting(w io.Writer, p *chain.Params, key *schnorr.PrivateKey) {
 	case seat >= 0:
 		rule = "there is no other"
 	default:
-		rule = query.OnlyValidator(v.Members[0].Name)
+		rule = statustext.OnlyValidator(v.Members[0].Name)
 	}
 	fmt.Fprintf(w, "  finality %s; %s\n", role, rule)
 }

@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
@@ -112,7 +112,7 @@ func (n networkInfo) print(out io.Writer) {
 	}
 	switch {
 	case len(n.Validators) == 1:
-		table.Row("finality", query.OnlyValidator(n.Validators[0]))
+		table.Row("finality", statustext.OnlyValidator(n.Validators[0]))
 	case len(n.Validators) > 1:
 		table.Row("finality", fmt.Sprintf("%d of the validators %s must agree", n.Quorum, english.List(n.Validators)))
 	}

@@ -15,7 +15,7 @@ import (
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -103,13 +103,13 @@ func (m startMessage) print(w io.Writer) {
 		m.printMining(w)
 	}
 	if m.Mining.IsAutomatic() {
-		fmt.Fprintf(w, "  blocks   %s\n", query.DescribeAutomaticBlocks(m.Mining.AutoMine, m.Mining.BlockTime))
+		fmt.Fprintf(w, "  blocks   %s\n", statustext.DescribeAutomaticBlocks(m.Mining.AutoMine, m.Mining.BlockTime))
 	}
 	if !m.InLab {
 		m.printNeighbours(w)
 	}
 	if m.Start.Role.Join != "" && localnode.IsDevLike(p) && isDefaultName(m.Start.Name) {
-		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", query.RenameAdvice(m.Node()))
+		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", statustext.RenameAdvice(m.Node()))
 	}
 	if !m.InLab && !m.Start.Background {
 		if m.Start.Role.Join != "" && localnode.IsNamedNetwork(p) {

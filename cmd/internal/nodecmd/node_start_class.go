@@ -9,7 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/subprocess"
 	"cairn/cmd/internal/target"
 	"cairn/converge/stall"
@@ -20,7 +20,7 @@ import (
 
 const (
 	// namePlaceholder stands for the student's name in an invitation.
-	namePlaceholder = query.NamePlaceholder
+	namePlaceholder = statustext.NamePlaceholder
 	// classPatience limits the wait for the inviter's list of nodes.
 	classPatience = 5 * time.Second
 )
@@ -41,7 +41,7 @@ func (r *startResult) meetClass(env *cmdutil.Env) {
 			r.Tried[i].Name = n.Name
 		case n.Self && n.Address != "" && !isDefaultName(n.Name) && class.IsNameTaken(&n):
 			r.Warnings = append(r.Warnings, fmt.Sprintf("another node is called %s too, so classmates can pay you only as %s: %s",
-				n.Name, n.Payee, query.RenameAdvice(r.node)))
+				n.Name, n.Payee, statustext.RenameAdvice(r.node)))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -38,7 +39,7 @@ func listBlocks(env *cmdutil.Env, node *rpc.Client, tip chain.Hash) error {
 		sayBlocks(out, blocks)
 		show := env.ToSameNode(fmt.Sprint("cairn block ", blocks[0].Height))
 		terminal.WrapNote(out, "", fmt.Sprintf("`%s` shows one of them, and with --bytes its encoding.", show))
-		PrintStall(env, node, out)
+		statustext.PrintStall(env, node, out)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/statustext"
 	"cairn/internal/datadir"
 	"cairn/internal/dirlock"
 	"cairn/rpc"
@@ -39,7 +40,7 @@ func TestKilledPeersAreOnlyThoseKnownToBeKilled(t *testing.T) {
 	testenv.NewHome(t)
 	expect := func(situation, depths string, cause *rpc.Stall, want string) {
 		t.Helper()
-		if got := new(KilledPeers).Note(new(cmdtest.Agreement(depths)), cause); got != want {
+		if got := new(statustext.KilledPeers).Note(new(cmdtest.Agreement(depths)), cause); got != want {
 			t.Errorf("%s: %q, want %q", situation, got, want)
 		}
 	}

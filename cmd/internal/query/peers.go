@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
@@ -66,8 +67,8 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		}
 		sayUnreached(out, added, names)
 		sayWhoCounts(out, &known.Agreement)
-		terminal.WrapNote(out, "", new(KilledPeers).Note(&known.Agreement, known.StallOfNode()))
-		PrintStall(env, node, out)
+		terminal.WrapNote(out, "", new(statustext.KilledPeers).Note(&known.Agreement, known.StallOfNode()))
+		statustext.PrintStall(env, node, out)
 	})
 }
 

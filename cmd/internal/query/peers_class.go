@@ -7,30 +7,13 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
 )
-
-// NamePlaceholder stands for a student's name in suggested commands.
-const NamePlaceholder = "NAME"
-
-// RenameAdvice says how a node of a class gets another name.
-func RenameAdvice(n localnode.Node) string {
-	switch {
-	case n.Kind == localnode.Named && n.Last.Role.Join != "":
-		return fmt.Sprintf("this node cannot be renamed; for another name, run `%s`, and join with a new node and wallet: "+
-			"`cairn node start %s --join %s`", cmdutil.NodeCommand("stop", n), NamePlaceholder, cmdutil.ShellQuote(n.Last.Role.Join))
-	case n.Kind == localnode.Named:
-		return "this node cannot be renamed, because its folder has its name"
-	case !n.Last.Background:
-		return "start the node again with --name " + NamePlaceholder
-	}
-	return fmt.Sprintf("`%s --name %s` gives your node another name", cmdutil.NodeCommand("restart", n), NamePlaceholder)
-}
 
 // sayClass lists the nodes that offer an address, with the word that pays each. It prints nothing outside a class.
 func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
@@ -58,7 +41,7 @@ func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
 func describeTakenName(env *cmdutil.Env, self *rpc.Classmate) string {
 	text := "another node has this node's name, so classmates can pay you only as " + self.Payee
 	if n, err := env.Target().Node(); err == nil && n.Last.PeerID == self.ID { // otherwise, it runs on another computer
-		text += ": " + RenameAdvice(n)
+		text += ": " + statustext.RenameAdvice(n)
 	}
 	return text
 }

@@ -123,7 +123,7 @@ func TestStatusShowsStratumMiners(t *testing.T) {
 		Listen: "127.0.0.1:29423", Connections: 3, Hashrate: 5_000_000, Found: 4, Lost: 1, Expected: 2,
 		Shares: rpc.Shares{Accepted: 90, Stale: 2, Low: 1},
 	}
-	for i := range mostWorkers + 1 {
+	for i := range 10 + 1 {
 		miners.Workers = append(miners.Workers, rpc.StratumWorker{
 			Name: fmt.Sprintf("rig%d%s", i, cmdtest.Hostile), Connections: 1, Hashrate: uint64(1000 * i),
 			Shares: rpc.Shares{Accepted: 9, Duplicate: 1, Invalid: 2},

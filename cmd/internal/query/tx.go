@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
@@ -120,10 +121,10 @@ func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (
 			return nil, cmdutil.Usagef("%v is a block: `cairn block %v` shows it", id, id)
 		}
 		s.Depth, s.Final = info.Self.Depth, info.Final
-		s.Convergence = localConvergence(env, info.ConvergenceInfo)
+		s.Convergence = statustext.LocalConvergence(env, info.ConvergenceInfo)
 		s.Judged = JudgedBy(info.Judge(verdict.Usual))
-		s.Stall = LocalStall(env, info.StallOfWait(verdict.Usual, false))
-		s.stallNote = LocalStallNote(env, s.Stall)
+		s.Stall = statustext.LocalStall(env, info.StallOfWait(verdict.Usual, false))
+		s.stallNote = statustext.LocalStallNote(env, s.Stall)
 	}
 	if placeOfTx(tx).isConfirmed && DepthOf(s.Depth).Reaches(1) { // a block may have arrived between the two answers
 		tx.Confirmations = s.Depth

@@ -23,19 +23,8 @@ const FinalMark = "final"
 // FinalNote explains what it means that a payment or block is final.
 const FinalNote = "final: no amount of mining can undo it, as long as the validators keep the rules"
 
-// OnlyValidator says who makes blocks final on a network with a single validator.
-func OnlyValidator(name string) string { return "the validator " + name + " alone makes blocks final" }
-
 // IsFinal interprets the field final of an RPC result, which is absent on a network without validators.
 func IsFinal(final *bool) bool { return final != nil && *final }
-
-// FinalityNews returns the message for a change of a node's note about finality, or "" if it has not changed.
-func FinalityNews(before, now string) string {
-	if now == before {
-		return ""
-	}
-	return cmp.Or(now, "finality advances again")
-}
 
 // Goal returns a flag value that sets Depth, or Final if it is the word final.
 func (o *WaitOptions) Goal() pflag.Value { return (*goal)(o) }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/rpc"
 )
 
@@ -27,7 +27,7 @@ func (f *cureFeed) poll(ctx context.Context, cause *rpc.Stall, ask cureQuery) st
 	case cause == nil:
 		*f = cureFeed{}
 	case !cause.Same(f.cause):
-		*f = cureFeed{cause: cause, cure: ask(cause, query.CureTimeout)}
+		*f = cureFeed{cause: cause, cure: ask(cause, statustext.CureTimeout)}
 	default:
 		if cure, ok := f.request.collect(); ok {
 			f.cure = cure

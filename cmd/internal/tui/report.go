@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
@@ -151,9 +152,9 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: nodeclient.NamesOf(a), whyUnknown: s.whyUnknown(),
 	}
 	c.networkNews = valuetext.Unless(c.Network == r.last.Network, "on network "+c.Network)
-	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
+	c.finalityNews = statustext.FinalityNews(r.last.FinalityNote, c.FinalityNote)
 	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
-		c.stallNews = query.LocalStallNote(r.source.env, c.Stall)
+		c.stallNews = statustext.LocalStallNote(r.source.env, c.Stall)
 	}
 	c.killed = s.Killed
 	c.killedNews = valuetext.Unless(c.killed == r.last.killed, c.killed)

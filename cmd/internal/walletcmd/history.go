@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/txstate"
@@ -150,7 +151,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		sayHistory(out, folded)
 		terminal.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
 		terminal.WrapNote(out, "", omissionNote(h))
-		query.PrintStall(env, v.Node, out)
+		statustext.PrintStall(env, v.Node, out)
 	})
 }
 

@@ -1,4 +1,4 @@
-package query
+package statustext
 
 import (
 	"encoding/json"
@@ -11,8 +11,8 @@ import (
 // Some commands print a node's result as their JSON. The functions here adapt the commands that it suggests, which the
 // node has written for its own computer.
 
-// localStatus adapts the result of getstatus.
-func localStatus(env *cmdutil.Env, raw json.RawMessage, s *rpc.Status) (json.RawMessage, error) {
+// LocalStatus adapts the result of getstatus.
+func LocalStatus(env *cmdutil.Env, raw json.RawMessage, s *rpc.Status) (json.RawMessage, error) {
 	fields := map[string]any{}
 	if s.Stall != nil {
 		fields["stall"] = LocalStall(env, s.Stall)
@@ -39,8 +39,8 @@ func LocalMiningInfo(env *cmdutil.Env, node *rpc.Client, raw json.RawMessage, m 
 	return replaceFields(raw, map[string]any{"warnings": env.MessageOfNode(m.Warnings, s.NodeFlags)})
 }
 
-// localConvergence adapts the result of getconvergence. The commands of the user's own nodes work as they are.
-func localConvergence(env *cmdutil.Env, info rpc.ConvergenceInfo) *rpc.ConvergenceInfo {
+// LocalConvergence adapts the result of getconvergence. The commands of the user's own nodes work as they are.
+func LocalConvergence(env *cmdutil.Env, info rpc.ConvergenceInfo) *rpc.ConvergenceInfo {
 	if _, isOwn := env.Target().AnsweringNode(); !isOwn && info.Stall != nil {
 		flags := info.Stall.NodeFlags
 		info.Stall = LocalStall(env, info.Stall)

@@ -1,4 +1,4 @@
-package query
+package statustext
 
 import (
 	"cmp"
@@ -116,5 +116,15 @@ func PrintStall(env *cmdutil.Env, node *rpc.Client, out io.Writer) {
 	if info, err := nodeclient.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence"); err == nil {
 		terminal.WrapNote(out, "", StallNote(env, info.StallOfNode()))
 		terminal.WrapNote(out, "", info.FinalityNote)
+	}
+}
+
+// AddProblemRows adds the node's warnings to a table, and the reason why it makes no progress.
+func AddProblemRows(env *cmdutil.Env, t *terminal.Table, s *rpc.Status) {
+	for _, warning := range OtherWarnings(env, s) {
+		t.Row("warning", warning)
+	}
+	if s.Stall != nil {
+		t.Row("held up", StallNote(env, s.Stall))
 	}
 }
