@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 )
 
 // guide contains the long description and the examples in the help of a command.
@@ -19,7 +19,7 @@ var guides = map[string]guide{
 			"paid whom. --bytes shows what is inside that block, or the newest one, and its hash\n" +
 			"beside the target.\n\n" +
 			"A number of fewer than eight digits is a height. For the end of an id, write …1844.\n\n" +
-			query.PayAgainHelp,
+			confirmation.PayAgainHelp,
 		"  cairn block\n  cairn block 1 --bytes\n  cairn block 120 --json",
 	},
 	"cairn config":      {example: "  cairn config init"},
@@ -87,7 +87,7 @@ var guides = map[string]guide{
 			"transaction, if he starts when it is made; `cairn risk` covers every attack. It is unknown\n" +
 			"unless all these nodes have recently had the transaction in a block, and final once the\n" +
 			"network's validators have voted for that block.\n\n" +
-			query.PayAgainHelp,
+			confirmation.PayAgainHelp,
 		"  cairn tx TXID\n  cairn tx TXID --bytes\n  cairn tx TXID --json",
 	},
 	"cairn version": {example: "  cairn version --json\n  cairn version --licences"},

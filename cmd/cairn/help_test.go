@@ -12,8 +12,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/labcmd"
-	"cairn/cmd/internal/query"
 	"cairn/rpc"
 )
 
@@ -51,7 +51,7 @@ func TestHelpWarnsOfPayingAgainInOwnParagraph(t *testing.T) {
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 		text, _, _ := strings.Cut(cmd.Long, "With --json:")
 		canRuleOut := strings.Contains(cmd.Long, verdictFields) || cmd.CommandPath() == "cairn wallet history"
-		if canRuleOut && !strings.Contains(text, "\n\n"+query.PayAgainHelp+"\n\n") {
+		if canRuleOut && !strings.Contains(text, "\n\n"+confirmation.PayAgainHelp+"\n\n") {
 			t.Errorf("the help of %s lacks that paragraph:\n%s", cmd.CommandPath(), cmd.Long)
 		}
 	})

@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/converge"
 	"cairn/rpc"
 	"cairn/test/testenv"
@@ -118,7 +118,7 @@ func sameRisk(t *testing.T, s cmdtest.Result, depth int64) {
 	text := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(s.Out), "["), "]")
 	got := testproc.Decode[map[string]any](t, text)
 	risk, is := got["risk"].(float64)
-	if want := converge.Reversal(query.UsualShare, int(depth)); is != (depth > 0) || is && math.Abs(risk-want) > 1e-12 {
+	if want := converge.Reversal(confirmation.UsualShare, int(depth)); is != (depth > 0) || is && math.Abs(risk-want) > 1e-12 {
 		t.Errorf("risk at depth %d: %v", depth, got["risk"])
 	}
 	if _, told := got["risk"]; !told {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -19,8 +20,10 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	var t terminal.Table
 	a := &info.Agreement
 	names := nodeclient.NamesOf(a)
-	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
-	own, note := risk(a.Self.Depth), valuetext.Unless(v.Risk == nil, RiskNote)
+	risk := func(depth *int64) string {
+		return confirmation.FormatRisk(v, confirmation.DepthOf(depth), confirmation.UsualShare)
+	}
+	own, note := risk(a.Self.Depth), valuetext.Unless(v.Risk == nil, confirmation.RiskNote)
 	if v.Outcome == verdict.Final { // peers do not report what is final on them, and the risks of their depths would mislead
 		note, risk = "", func(*int64) string { return "" }
 	}
@@ -37,7 +40,7 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 		t.Row(names.Label(o.Peer), valuetext.FormatDepth(o.Depth), risk(o.Depth), height, idOr(out, o.Tip, "?"), heard, standing(o))
 	}
 	t.Print(out, "")
-	terminal.WrapNote(out, "", tally(CountedRows(*a)))
+	terminal.WrapNote(out, "", tally(confirmation.CountedRows(*a)))
 	terminal.WrapNote(out, "", note)
 	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
@@ -65,6 +68,7 @@ const (
 	inBlock   = "in a block"
 	inNoBlock = "waiting"
 	excluded  = "excluded"
+	notSeen   = "unknown"
 )
 
 // tally says on how many nodes a transaction is in a block, waiting, excluded or unknown. It returns "" if all nodes
@@ -75,7 +79,7 @@ func tally(rows []converge.Row) string {
 		counts[depthState(r)]++
 	}
 	var parts []string
-	for _, state := range []string{inBlock, inNoBlock, excluded, unseen} {
+	for _, state := range []string{inBlock, inNoBlock, excluded, notSeen} {
 		switch n := counts[state]; {
 		case n == len(rows):
 			return ""
@@ -91,7 +95,7 @@ func tally(rows []converge.Row) string {
 func depthState(r converge.Row) string {
 	switch {
 	case !r.Depth.Known, !r.Fresh && r.Depth.N < 1:
-		return unseen
+		return notSeen
 	case r.Depth.N == converge.Off:
 		return excluded
 	case r.Depth.N == 0:

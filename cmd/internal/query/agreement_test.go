@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/confirmation"
 )
 
 func TestTallyCountsNodesOnlyIfTheyDiffer(t *testing.T) {
@@ -17,7 +18,7 @@ func TestTallyCountsNodesOnlyIfTheyDiffer(t *testing.T) {
 		"4 0 vanished": "in a block on 1 of 3 nodes, waiting on 1, unknown on 1",
 		"4 4 (0)":      "",
 	} {
-		if got := tally(CountedRows(cmdtest.Agreement(depths))); got != want {
+		if got := tally(confirmation.CountedRows(cmdtest.Agreement(depths))); got != want {
 			t.Errorf("%s: %q, want %q", depths, got, want)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -293,7 +294,7 @@ func checkProof(p *chain.Params, headers io.Reader, proof *chain.MerkleProof, tx
 			"the attacker has the given share of all work, and began when the block was found",
 		},
 	}
-	for _, q := range Adversaries {
+	for _, q := range confirmation.Adversaries {
 		v.Risk = append(v.Risk, proofRisk{q, valuetext.Round(converge.Reversal(q, int(min(v.Depth, maxRisky))), exactDigits)})
 	}
 	return v, nil

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/converge/verdict"
@@ -179,7 +180,7 @@ func TestTxFitsTerminalWithWholeAddressOfStranger(t *testing.T) {
 	k := &nodeclient.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("6 6 6 6")}}
 	k.Facts = k.Agreement.Facts(rpc.Clean)
 	in := rpc.Input{Tx: new(cmdtest.ID("before")), Index: new(uint32(2)), Value: new(rpc.Amount(10_000 * chain.CRN)), Address: own}
-	view := &txView{Convergence: &k.ConvergenceInfo, known: k, Judged: JudgedBy(k.Judge(verdict.Usual)), Tx: &rpc.Tx{
+	view := &txView{Convergence: &k.ConvergenceInfo, known: k, Judged: confirmation.JudgedBy(k.Judge(verdict.Usual)), Tx: &rpc.Tx{
 		Size: 230, Fee: new(rpc.Amount(461)), Block: new(cmdtest.ID("block")), Height: new(uint64(7)), Inputs: []rpc.Input{in, in},
 		Outputs: []rpc.Output{
 			{Value: 1_234_512_345_678, Script: rpc.Script{Address: stranger}}, {Value: 1, Label: "you", Script: rpc.Script{Address: own}},

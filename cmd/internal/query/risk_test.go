@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -76,7 +77,7 @@ func TestRiskAdvisesDepthThatIsSafeAgainstEveryAttack(t *testing.T) {
 			got.Bound != valuetext.Round(testfile.Float(t, row["upper"]), boundDigits) {
 			t.Errorf("%+v, want %v", got.Odds, row)
 		}
-		if safe := got.Depth >= *got.Wait[0].Safe; safe != (testfile.Float(t, row["upper"]) < WantedRisk) {
+		if safe := got.Depth >= *got.Wait[0].Safe; safe != (testfile.Float(t, row["upper"]) < confirmation.WantedRisk) {
 			t.Errorf("the safe depth is %d, but %v", *got.Wait[0].Safe, row)
 		}
 	}

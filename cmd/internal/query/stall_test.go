@@ -8,9 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/converge"
 	"cairn/converge/stall"
-	"cairn/converge/verdict"
 	"cairn/lab"
 	"cairn/node/finality"
 	"cairn/rpc"
@@ -73,34 +71,4 @@ func TestStatusNamesMissingPayeeOfExternalMiners(t *testing.T) {
 	pause := &stall.Pause{Code: stall.PausePayeeGone, Cause: "its cause"}
 	f.Answer("getstatus", rpc.Status{Mining: rpc.MiningStatus{Pause: pause}, Stratum: &rpc.StratumStatus{}})
 	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "mining for this node's payee is "+pause.String(), pause.Cause)
-}
-
-func TestWaitNamesCauseAtTimeout(t *testing.T) {
-	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
-	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))
-	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a, Conditions: &rpc.Conditions{Spacing: 2, Idle: 3}})
-	got := cmdtest.Decode[WaitResult](t, f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms", "--json"))
-	want := []string{"cairn mine start --data-dir " + f.Dir}
-	if got.Stall == nil || got.Stall.Code != stall.NoMiner || !slices.Equal(got.Stall.Commands, want) {
-		t.Errorf("stall: %+v", got.Stall)
-	}
-}
-
-// One of three miners is away, and the price moves with every measurement of the others.
-func TestProgressPrinterRepeatsOnlyNoticeableChanges(t *testing.T) {
-	var lines []string
-	p := progressPrinter{env: cmdutil.NewEnv(cmdtest.Tree()), note: func(line string) { lines = append(lines, line) }}
-	for depth := range int64(300) {
-		row := converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
-		w := WaitResult{Result: pending, Confirmations: 6, Depth: &depth, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}
-		w.Judged = JudgedBy(verdict.Verdict{Needed: 330 + depth%7, Away: fmt.Sprintf("so %d confirmations are needed", 330+depth%7)})
-		if depth >= 100 {
-			w.Stall = &rpc.Stall{Code: stall.PeerAway, Text: fmt.Sprint("cat is away for ", depth)}
-		}
-		p.print(&w, nil)
-	}
-	// Depths 0 to 6; 12, 24, 48 and 96; the cause; and depth 192, still with the price.
-	if len(lines) != 7+4+2 || lines[11] != "cat is away for 100" || !strings.Contains(lines[12], "confirmations are needed") {
-		t.Errorf("%d lines:\n%s", len(lines), strings.Join(lines, "\n"))
-	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
@@ -46,7 +47,7 @@ type txView struct {
 	ID    chain.Hash `json:"txid"`
 	Depth *int64     `json:"depth"`           // number of confirmations on the queried node
 	Final *bool      `json:"final,omitempty"` // whether it is final on the queried node; absent on a network without validators
-	Judged
+	confirmation.Judged
 	Tx          *rpc.Tx              `json:"tx"` // the transaction itself; null if neither a block nor the mempool contains it
 	Convergence *rpc.ConvergenceInfo `json:"convergence"`
 	Stall       *rpc.Stall           `json:"stall,omitempty"` // main reason why it does not reach 6 confirmations on all nodes
@@ -103,14 +104,14 @@ func placeOfTx(tx *rpc.Tx) txPlace {
 	if tx == nil {
 		return txPlace{}
 	}
-	return txPlace{isKnown: true, isConfirmed: DepthOf(tx.Confirmations).Reaches(1), block: *cmp.Or(tx.Block, &chain.Hash{})}
+	return txPlace{isKnown: true, isConfirmed: confirmation.DepthOf(tx.Confirmations).Reaches(1), block: *cmp.Or(tx.Block, &chain.Hash{})}
 }
 
 // describeTx adds the depths on all nodes to the result of fetchTx.
 func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (*txView, error) {
 	info, err := nodeclient.FetchKnowledge(env.Context(), node, id)
 	if nodeclient.IsNotFound(err) && tx == nil {
-		return nil, nodeclient.UnknownID(env, node, id, notKnown(id, historyCommandLine(env)))
+		return nil, confirmation.UnknownID(env, node, id)
 	}
 	if err != nil && !nodeclient.IsNotFound(err) {
 		return nil, err
@@ -122,11 +123,11 @@ func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (
 		}
 		s.Depth, s.Final = info.Self.Depth, info.Final
 		s.Convergence = statustext.LocalConvergence(env, info.ConvergenceInfo)
-		s.Judged = JudgedBy(info.Judge(verdict.Usual))
+		s.Judged = confirmation.JudgedBy(info.Judge(verdict.Usual))
 		s.Stall = statustext.LocalStall(env, info.StallOfWait(verdict.Usual, false))
 		s.stallNote = statustext.LocalStallNote(env, s.Stall)
 	}
-	if placeOfTx(tx).isConfirmed && DepthOf(s.Depth).Reaches(1) { // a block may have arrived between the two answers
+	if placeOfTx(tx).isConfirmed && confirmation.DepthOf(s.Depth).Reaches(1) { // a block may have arrived between the two answers
 		tx.Confirmations = s.Depth
 	}
 	return s, nil

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/converge"
 	"cairn/rpc"
 )
@@ -129,7 +129,7 @@ func (q *depthQuery) ask(ctx context.Context, node caller, ids []chain.Hash, tip
 			case at < 0:
 				p.depths[tip] = nodeAnswer{stranger: true}
 			case i < len(found[at].Depths):
-				p.depths[tip] = nodeAnswer{depth: query.DepthOf(found[at].Depths[i])}
+				p.depths[tip] = nodeAnswer{depth: confirmation.DepthOf(found[at].Depths[i])}
 			}
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
 )
@@ -47,7 +47,7 @@ func (r *knowledgeReader) read(ctx context.Context, p *payment) (*nodeclient.Kno
 		return nil, err
 	}
 	p.last = lastAnswer{knowledge: k, at: r.now}
-	if d := query.DepthOf(k.Self.Depth); d.Reaches(1) && k.Self.Tip != nil {
+	if d := confirmation.DepthOf(k.Self.Depth); d.Reaches(1) && k.Self.Tip != nil {
 		p.last.block, _ = r.timeline.Ancestor(*k.Self.Tip, k.Self.Height+1-uint64(d.N))
 	}
 	return k, nil
@@ -77,6 +77,6 @@ func (r *knowledgeReader) readBlock(ctx context.Context, id chain.Hash) (*nodecl
 // speaksForItsPayments reports whether a block's payments have its depth on every node. On a branch that excludes the
 // block, each of them may be confirmed, waiting or excluded.
 func speaksForItsPayments(k *nodeclient.Knowledge) bool {
-	excludes := func(o rpc.Opinion) bool { return query.DepthOf(o.Depth).N == converge.Off }
-	return query.DepthOf(k.Self.Depth).Reaches(1) && !slices.ContainsFunc(k.Peers, excludes)
+	excludes := func(o rpc.Opinion) bool { return confirmation.DepthOf(o.Depth).N == converge.Off }
+	return confirmation.DepthOf(k.Self.Depth).Reaches(1) && !slices.ContainsFunc(k.Peers, excludes)
 }

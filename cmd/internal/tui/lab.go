@@ -10,9 +10,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/verdict"
 	"cairn/internal/english"
@@ -273,7 +273,7 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 		case i == s.Viewpoint:
 			tx.Facts.Nodes = slices.Insert(tx.Facts.Nodes, 0, node)
 			tx.Facts.Final = tx.Facts.Final || k == nil && final
-			if k != nil && (query.DepthOf(k.Self.Depth).N < 0) != (node.Depth.N < 0) { // it has just changed branches
+			if k != nil && (confirmation.DepthOf(k.Self.Depth).N < 0) != (node.Depth.N < 0) { // it has just changed branches
 				tx.Facts.Final, tx.Facts.Outweighed = false, true
 			}
 		case n.Via == "":

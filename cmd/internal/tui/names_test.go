@@ -9,8 +9,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/stall"
@@ -34,7 +34,10 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", nodeclient.Offline,
 		"\n"+valuetext.ShortPeer(a.Peers[2].Peer), "\n"+valuetext.ShortPeer(a.Peers[3].Peer))
 	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "node1 2 (this node), node2 2, node3 0, …")
-	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: nodeclient.NamesOf(&a)}
+	c := change{
+		Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: confirmation.CountedRows(a)}},
+		names: nodeclient.NamesOf(&a),
+	}
 	var line strings.Builder
 	c.print(&line, terminal.Abbreviate)
 	if !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {

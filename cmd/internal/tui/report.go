@@ -13,8 +13,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
@@ -92,8 +92,8 @@ type watched struct {
 	// like PeerTransfer, also with the names of classmates who spend or get their change; absent if it has none
 	TracedTransfer *rpc.Transfer `json:"traced_transfer,omitempty"`
 
-	claim query.Claim // Verdict, for people
-	title string      // set only in its first report
+	claim confirmation.Claim // Verdict, for people
+	title string             // set only in its first report
 }
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
@@ -184,8 +184,8 @@ func (r *reporter) addTxs(c *change, s *scene) {
 		}
 		v := k.Judge(r.until.goal())
 		w := watched{
-			ID: tx.ID, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
-			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v), claim: query.ClaimOf(k.Facts, r.until.goal()),
+			ID: tx.ID, Depths: confirmation.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
+			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v), claim: confirmation.ClaimOf(k.Facts, r.until.goal()),
 		}
 		if len(s.Nodes) > len(c.Nodes) {
 			w.Distant = distantRows(&k.Agreement)
@@ -260,10 +260,10 @@ func (w *watched) print(out io.Writer, indent string, names nodeclient.PeerNames
 	risk := ""
 	if w.Risk != nil && w.Verdict.Outcome != verdict.Final {
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
-			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), valuetext.FormatChance(query.UsualShare))
+			confirmation.FormatRisk(w.Verdict, w.Depths[0].Depth, confirmation.UsualShare), valuetext.FormatChance(confirmation.UsualShare))
 	}
 	outcome := w.claim.Name()
-	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
+	depths := confirmation.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
 	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, abbreviate(w.ID.String()), outcome, strings.Join(depths, ", "), risk)
 	already := valuetext.Unless(!w.Already, "already "+outcome+" at the start")
 	alone := valuetext.Unless(!w.Verdict.Alone, outcome+" on this node only")

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/terminal"
 	"cairn/converge"
 	"cairn/converge/verdict"
@@ -25,10 +25,10 @@ func (s *screen) riskLine(width int) []string {
 		why = strings.ReplaceAll(why, "this node", s.now.Nodes[s.now.Viewpoint].Name) // a lab's screen has no node of its own
 		return []string{" " + firstClauses(why, width-1)}
 	}
-	risk := query.FormatRisk(tx.Verdict, tx.Cells[s.now.Viewpoint].Depth, query.UsualShare)
-	line := fmt.Sprintf(" Risk %s that %s undoes %s.", risk, query.UsualAttacker, tx.route())
+	risk := confirmation.FormatRisk(tx.Verdict, tx.Cells[s.now.Viewpoint].Depth, confirmation.UsualShare)
+	line := fmt.Sprintf(" Risk %s that %s undoes %s.", risk, confirmation.UsualAttacker, tx.route())
 	if columns(line) > width {
-		line = fmt.Sprintf(" Risk %s, against %s.", risk, query.UsualAttacker)
+		line = fmt.Sprintf(" Risk %s, against %s.", risk, confirmation.UsualAttacker)
 	}
 	return []string{line}
 }
@@ -38,7 +38,7 @@ func (s *scene) whyNoRisk(tx *sceneTx) string {
 	v, route, own := tx.Verdict, tx.route(), tx.Cells[s.Viewpoint]
 	switch {
 	case v.Outcome == verdict.Final:
-		return route + " is " + query.FinalNote
+		return route + " is " + confirmation.FinalNote
 	case v.Note != "":
 		return route + " is " + v.Note
 	case v.Doubt != "":

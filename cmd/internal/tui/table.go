@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge"
 	"cairn/converge/verdict"
@@ -234,14 +234,14 @@ func (tx *sceneTx) verdictCell(narrow bool) string {
 			marks = append(marks, tx.State)
 		}
 	case v.Risk == nil:
-		marks, tone = append(marks, "risk "+query.UnknownRisk), warnStyle
+		marks, tone = append(marks, "risk "+confirmation.UnknownRisk), warnStyle
 	}
 	return tone.paint(valuetext.Unless(narrow, symbol) + strings.Join(append([]string{v.Outcome}, marks...), ", "))
 }
 
 // hasLeftMempool reports whether the viewpoint neither keeps the payment waiting, nor has it or a rival in a block.
 func (tx *sceneTx) hasLeftMempool() bool {
-	return tx.Reason != "" && tx.State != "" && query.DepthOf(tx.Knowledge.Self.Depth).N == 0
+	return tx.Reason != "" && tx.State != "" && confirmation.DepthOf(tx.Knowledge.Self.Depth).N == 0
 }
 
 // verdictWidth always leaves room for a verdict without marks, so that the columns do not move at a confirmation.

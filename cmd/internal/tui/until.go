@@ -7,8 +7,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/converge/verdict"
 )
 
@@ -33,7 +33,7 @@ type condition struct {
 // txClaim is the claim on an awaited transaction.
 type txClaim struct {
 	id chain.Hash
-	query.Claim
+	confirmation.Claim
 }
 
 func (c txClaim) isRuledOut() bool { return c.Outcome == verdict.RuledOut }
@@ -63,7 +63,7 @@ func (c *condition) record(s *scene, trouble error) {
 	awaited := c.awaited(s)
 	c.decided = c.depth > 0 && len(awaited) > 0
 	for i, tx := range awaited {
-		claim := txClaim{tx.ID, query.ClaimOf(tx.Facts, c.goal()).WithoutFinality()}
+		claim := txClaim{tx.ID, confirmation.ClaimOf(tx.Facts, c.goal()).WithoutFinality()}
 		if i == 0 || claim.isWorseThan(c.worst) {
 			c.worst = claim
 		}

@@ -11,9 +11,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/flagname"
 	"cairn/cmd/internal/nodeclient"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/terminal"
 	"cairn/lab"
 	"cairn/rpc"
@@ -38,13 +38,13 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"each change. If no node is running but a lab is, the command shows that lab.\n\n" +
 			"A depth is ? if unknown, and -1 if a conflicting transaction excludes the payment on\n" +
 			"that node. 0 means that it is in no block there; that node may not even have received it.\n\n" +
-			query.ShortIDHelp + "\n\n" +
+			confirmation.ShortIDHelp + "\n\n" +
 			"Without a TXID, the command follows the latest 24 payments (1024 with --json), and sums\n" +
 			"up the rest. It ends on Ctrl-C, or at the depth given by --until. Payments that had this\n" +
 			"depth at the start are marked, and end the command only if there is no other; --only-new\n" +
 			"ignores earlier payments. Later payments count too, so give a TXID if others keep paying.\n" +
 			"NO_COLOR=1 turns off colours.\n\n" +
-			query.PayAgainHelp + "\n\n" +
+			confirmation.PayAgainHelp + "\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 a rival has it, as in\n" +
 			"`cairn wait`, 2 the command failed or ended before that, 64 usage error.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",

@@ -15,7 +15,7 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
 	"cairn/node/mempool"
@@ -237,7 +237,7 @@ func (f *forker) settle(txs []*chain.Tx, loser chain.Hash) {
 	if f.isOneIn(3) {
 		f.restart()
 	}
-	f.bury(query.SettledDepth - 2)
+	f.bury(confirmation.SettledDepth - 2)
 	if f.isOneIn(2) {
 		f.checkFates(txs, 0)
 	}
@@ -347,7 +347,7 @@ func fateOf(depth *int64, v *rpc.Verdict) fate {
 
 // checkFates compares the history with a replay for all payments, and the other commands for the last and some others.
 func (f *forker) checkFates(txs []*chain.Tx, others int) {
-	now, settled := f.replayTo(f.tip, 0), f.replayTo(f.tip, query.SettledDepth-1)
+	now, settled := f.replayTo(f.tip, 0), f.replayTo(f.tip, confirmation.SettledDepth-1)
 	history := map[chain.Hash]historyEntry{}
 	for _, e := range result[[]historyEntry](f.network, "wallet", "history", "--limit", "0", "--payments") {
 		history[e.ID] = e
@@ -406,11 +406,11 @@ func (f *forker) checkCommands(id chain.Hash, want fate, isBeyond bool) (state s
 	tx := cmdtest.DecodeOK[struct{ Convergence rpc.ConvergenceInfo }](f.T, f.run("tx", id.String(), "--json")).Convergence
 	story := cmdtest.DecodeOK[rpc.Story](f.T, f.run("explain", id.String(), "--json"))
 	r := f.run("wait", id.String(), "--timeout", "1ms", "--json")
-	wait := cmdtest.Decode[query.WaitResult](f.T, r)
+	wait := cmdtest.Decode[confirmation.WaitResult](f.T, r)
 	if isBeyond && tx.State == txstate.Unknown {
 		want = unknownFate
 	}
-	if isBeyond && tx.Self.Against < query.SettledDepth { // the limit may hide a deeper rival
+	if isBeyond && tx.Self.Against < confirmation.SettledDepth { // the limit may hide a deeper rival
 		want.isDead = false
 	}
 	for _, got := range []struct {
@@ -436,7 +436,7 @@ func (f fate) exitCodeOfWait() int {
 	switch {
 	case f.isDead:
 		return cmdutil.ExitFailure
-	case f.depth >= query.SettledDepth:
+	case f.depth >= confirmation.SettledDepth:
 		return cmdutil.ExitOK
 	}
 	return cmdutil.ExitUnknown

@@ -9,8 +9,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/flagname"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
@@ -48,8 +48,8 @@ func walletHistoryCommand() *cobra.Command {
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
 			"twice. It is ruled out once its rival is 6 deep on all nodes that count, or final.\n\n" +
-			query.PayAgainHelp + "\n\n" +
-			query.RiskHelp + "\n\n" +
+			confirmation.PayAgainHelp + "\n\n" +
+			confirmation.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
 			"and all payments that are neither in a block nor ruled out. Successive rewards share a row,\n" +
 			"with the time of the newest and the range of depths. Older payments that may belong to\n" +

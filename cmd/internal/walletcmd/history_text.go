@@ -9,7 +9,7 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/converge/txstate"
@@ -101,16 +101,16 @@ func (e *historyEntry) risk() string {
 	if e.Fate != txstate.Confirmed {
 		return ""
 	}
-	return query.FormatRisk(e.verdict, query.DepthOf(&e.Confirmations), query.UsualShare)
+	return confirmation.FormatRisk(e.verdict, confirmation.DepthOf(&e.Confirmations), confirmation.UsualShare)
 }
 
 // riskOfRun returns the risk of a run of rewards, which is at most that of the newest.
 func (e *historyEntry) riskOfRun() string {
 	switch {
 	case e.Final:
-		return query.FinalMark
+		return confirmation.FinalMark
 	case e.verdict.Risk == nil:
-		return "risk " + query.UnknownRisk
+		return "risk " + confirmation.UnknownRisk
 	}
 	return "risk ≤" + strings.TrimPrefix(e.risk(), "<")
 }

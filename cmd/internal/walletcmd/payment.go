@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/valuetext"
 	"cairn/rpc"
@@ -26,13 +26,13 @@ type payment struct {
 	Payees  payeeList  `json:"payees,omitempty"`  // if the user has given a list; Amount is then their total
 	Change  rpc.Amount `json:"change"`
 	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
-	Left    rpc.Amount        `json:"left,omitempty"`
-	FeeRate uint64            `json:"fee_rate"` // fee rate in grains per 1000 bytes
-	Memo    string            `json:"memo,omitempty"`
-	Network string            `json:"network"`
-	DryRun  bool              `json:"dry_run,omitempty"`
-	Parts   []paymentTx       `json:"payments,omitempty"`
-	Waited  *query.WaitResult `json:"waited,omitempty"`
+	Left    rpc.Amount               `json:"left,omitempty"`
+	FeeRate uint64                   `json:"fee_rate"` // fee rate in grains per 1000 bytes
+	Memo    string                   `json:"memo,omitempty"`
+	Network string                   `json:"network"`
+	DryRun  bool                     `json:"dry_run,omitempty"`
+	Parts   []paymentTx              `json:"payments,omitempty"`
+	Waited  *confirmation.WaitResult `json:"waited,omitempty"`
 
 	AncestorFee rpc.Amount `json:"ancestor_fee,omitempty"` // the part of the fee that pays for unconfirmed ancestors
 

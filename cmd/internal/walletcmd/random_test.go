@@ -15,7 +15,7 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
@@ -322,7 +322,7 @@ func (u *user) checkHistory() []historyEntry {
 		}
 		received, spent := u.amounts(e.ID)
 		confirmations, states := u.state(e.ID)
-		if states[0] == "held" && u.rewardLostBy(e.ID) >= query.SettledDepth {
+		if states[0] == "held" && u.rewardLostBy(e.ID) >= confirmation.SettledDepth {
 			states = []string{"undone"}
 		}
 		if !slices.Contains(states, e.Fate) || e.Confirmations != confirmations {
@@ -424,7 +424,7 @@ func (u *user) checkWait(list []historyEntry) {
 		depth = -1
 	}
 	r := u.run("wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json")
-	got := cmdtest.Decode[query.WaitResult](u.T, r)
+	got := cmdtest.Decode[confirmation.WaitResult](u.T, r)
 	if got.Depth == nil || *got.Depth != depth || (r.Code == cmdutil.ExitOK) != (depth >= 0) {
 		u.fault("wait", "exit code %d and depth %s for %s, want depth %d", r.Code, valuetext.FormatDepth(got.Depth), e.ID.Short(), depth)
 	}

@@ -13,7 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/confirmation"
 	"cairn/rpc"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
@@ -297,7 +297,7 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	tx := acceptPayment(t, f)
 	f.AnswerDepths("0 0", "2 2")
 	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--json"))
-	if got.Waited == nil || got.Waited.Result != query.Agreed || got.Waited.ID != tx.ID() {
+	if got.Waited == nil || got.Waited.Result != confirmation.Agreed || got.Waited.ID != tx.ID() {
 		t.Errorf("%+v", got.Waited)
 	}
 	f.AnswerDepths("0 0", "-2 -2")

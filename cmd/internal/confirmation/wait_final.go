@@ -1,13 +1,10 @@
-package query
+package confirmation
 
 import (
 	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"strconv"
-
-	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
@@ -25,27 +22,6 @@ const FinalNote = "final: no amount of mining can undo it, as long as the valida
 
 // IsFinal interprets the field final of an RPC result, which is absent on a network without validators.
 func IsFinal(final *bool) bool { return final != nil && *final }
-
-// Goal returns a flag value that sets Depth, or Final if it is the word final.
-func (o *WaitOptions) Goal() pflag.Value { return (*goal)(o) }
-
-type goal WaitOptions
-
-func (g *goal) Type() string { return cmdutil.GoalType }
-
-func (g *goal) String() string {
-	if g.Final {
-		return FinalMark
-	}
-	return strconv.FormatInt(g.Depth, 10)
-}
-
-func (g *goal) Set(text string) (err error) {
-	if g.Final, g.Depth = text == FinalMark, 0; !g.Final {
-		g.Depth, err = strconv.ParseInt(text, 0, 64)
-	}
-	return err
-}
 
 // CheckFinal returns an error if the Waiter is to wait for finality on a network that has none.
 func (w *Waiter) CheckFinal(ctx context.Context) error {

@@ -1,4 +1,4 @@
-package query
+package confirmation
 
 import (
 	"fmt"
@@ -70,7 +70,7 @@ func (c Claim) Reached() string {
 	if have < len(c.nodes) {
 		return fmt.Sprintf("%s on %d of %d nodes", c.describeDepth(), have, len(c.nodes))
 	}
-	return c.describeDepth() + " on " + allNodes(have)
+	return c.describeDepth() + " on " + AllNodes(have)
 }
 
 // Progress returns a text such as "2 of 3 nodes reached depth 6".
@@ -93,4 +93,12 @@ func (c Claim) countExcluding() (n int) {
 		}
 	}
 	return n
+}
+
+// AllNodes returns a text such as "this node", "both nodes" or "all 3 nodes".
+func AllNodes(count int) string {
+	if count == 1 {
+		return "this node"
+	}
+	return english.All(count, "nodes")
 }

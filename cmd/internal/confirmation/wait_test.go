@@ -1,9 +1,10 @@
-package query
+package confirmation
 
 import (
 	"context"
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,10 +12,15 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/converge"
+	"cairn/converge/stall"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
+
+// A query that a test interrupts must not count as unanswered.
+func init() { waitSeldom = testproc.Patience }
 
 func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {
 	for _, c := range []struct {
@@ -194,5 +200,38 @@ func TestWaitRejectsInvalidArguments(t *testing.T) {
 	}
 	if len(f.Calls) != 0 {
 		t.Error(f.Calls)
+	}
+}
+
+func TestWaitNamesAMissingPeerOnce(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("5 0", "6 vanished", "7 vanished", "8 8")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String())
+	s.Expect(t, cmdutil.ExitOK, "at least 6 blocks deep on both nodes")
+	if strings.Count(s.Err, "is not connected") != 1 || strings.Contains(s.Out, "is not connected") {
+		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)
+	}
+}
+
+func TestWaitExplainsThePriceOfAMissingMiner(t *testing.T) {
+	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("9 9 vanished")
+	a.Basis, a.Self.Height, a.Peers[1].Height = &rpc.Basis{}, 109, 100
+	a.Self.Hashrate, a.Peers[0].Hashrate, a.Peers[1].Hashrate = new(uint64(8)), new(uint64(7)), new(uint64(1))
+	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a})
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms")
+	s.Expect(t, cmdutil.ExitUnknown, "but that is not enough", "1 of 3 miners is away, so 10 confirmations are needed instead of 6")
+	if strings.Contains(s.Err, "dismiss") || !strings.Contains(s.Out, "dismiss") { // the price is small, so only the timeout suggests it
+		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)
+	}
+}
+
+func TestWaitNamesCauseAtTimeout(t *testing.T) {
+	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
+	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))
+	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a, Conditions: &rpc.Conditions{Spacing: 2, Idle: 3}})
+	got := cmdtest.Decode[WaitResult](t, f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms", "--json"))
+	want := []string{"cairn mine start --data-dir " + f.Dir}
+	if got.Stall == nil || got.Stall.Code != stall.NoMiner || !slices.Equal(got.Stall.Commands, want) {
+		t.Errorf("stall: %+v", got.Stall)
 	}
 }

@@ -1,4 +1,4 @@
-package query
+package confirmation
 
 import (
 	"cmp"
@@ -80,7 +80,7 @@ func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read fun
 	r := &a.result
 	r.WaitResult = end
 	r.NextCommand = o.commandLine(env, cmdutil.ShellQuote(cmp.Or(r.Name, r.Address))+
-		valuetext.Unless(r.Amount == 0, " "+r.Amount.Text())+valuetext.Unless(!o.payments, " --payments"))
+		valuetext.Unless(r.Amount == 0, " "+r.Amount.Text())+valuetext.Unless(!o.Payments, " --payments"))
 	r.Outcome = r.Result
 	if r.Result == unseen {
 		r.Outcome = pending
@@ -100,8 +100,8 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 		return r, err
 	}
 	// A restored or copied wallet may mine to the address of a request, which it does not know to be handed out.
-	o.payments = o.payments || invoice.IsURI(valuetext.Sanitize(args[0]))
-	if o.payments {
+	o.Payments = o.Payments || invoice.IsURI(valuetext.Sanitize(args[0]))
+	if o.Payments {
 		r.payee = singleAddress(r.Address)
 	}
 	node, err := env.Target().Dial()

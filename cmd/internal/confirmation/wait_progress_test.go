@@ -1,6 +1,7 @@
-package query
+package confirmation
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -9,7 +10,11 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/converge"
+	"cairn/converge/stall"
+	"cairn/converge/verdict"
 	"cairn/internal/datadir"
+	"cairn/rpc"
 	"cairn/test/testfile"
 )
 
@@ -44,5 +49,24 @@ func TestAdviseOnValidatorsStartsNoOtherNode(t *testing.T) {
 		if got := adviseOnValidators(nodes, "club"); got != "" {
 			t.Errorf("on another network: %q", got)
 		}
+	}
+}
+
+// One of three miners is away, and the price moves with every measurement of the others.
+func TestProgressPrinterRepeatsOnlyNoticeableChanges(t *testing.T) {
+	var lines []string
+	p := progressPrinter{env: cmdutil.NewEnv(cmdtest.Tree()), note: func(line string) { lines = append(lines, line) }}
+	for depth := range int64(300) {
+		row := converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
+		w := WaitResult{Result: pending, Confirmations: 6, Depth: &depth, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}
+		w.Judged = JudgedBy(verdict.Verdict{Needed: 330 + depth%7, Away: fmt.Sprintf("so %d confirmations are needed", 330+depth%7)})
+		if depth >= 100 {
+			w.Stall = &rpc.Stall{Code: stall.PeerAway, Text: fmt.Sprint("cat is away for ", depth)}
+		}
+		p.print(&w, nil)
+	}
+	// Depths 0 to 6; 12, 24, 48 and 96; the cause; and depth 192, still with the price.
+	if len(lines) != 7+4+2 || lines[11] != "cat is away for 100" || !strings.Contains(lines[12], "confirmations are needed") {
+		t.Errorf("%d lines:\n%s", len(lines), strings.Join(lines, "\n"))
 	}
 }

@@ -1,7 +1,6 @@
-package query
+package confirmation
 
 import (
-	"encoding/json"
 	"fmt"
 
 	"cairn/cmd/internal/valuetext"
@@ -74,11 +73,8 @@ type Judged struct {
 // JudgedBy returns the fields for a verdict.
 func JudgedBy(v verdict.Verdict) Judged { return Judged{v.Risk, v.Doubt, &v} }
 
-// withVerdict adds a verdict to a node's answer, which must be a JSON object.
-func withVerdict(raw json.RawMessage, v verdict.Verdict) (json.RawMessage, error) {
-	added, err := json.Marshal(JudgedBy(v))
-	if err != nil || len(raw) < 3 || raw[len(raw)-1] != '}' {
-		return raw, err
-	}
-	return fmt.Appendf(nil, `%s,%s`, raw[:len(raw)-1], added[1:]), nil
-}
+const WantedRisk = 0.001 // default of --risk
+
+// Adversaries contains possible attackers. Each is given by the attacker's share of all work. `cairn verify-proof`
+// and the live screen show the risk for each of them.
+var Adversaries = []float64{0.1, 0.25, 0.4}
