@@ -41,6 +41,7 @@
 //	internal/nodeclient     asks a node, and resolves abbreviated ids and names
 //	internal/subprocess     runs other programs: children, detached processes, the pager and the browser
 //	internal/confirmation   waits for payments, and describes their depth, risk and verdict
+//	internal/localwallet    opens the user's wallet
 //	internal/statustext     describes a node's state: its stalls, warnings and mining
 //	internal/terminal       text that fits the terminal: wrapping, tables, lists and progress bars
 //	internal/valuetext      formats and parses values, such as durations, hash rates and probabilities

@@ -10,9 +10,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/nodecmd"
-	"cairn/cmd/internal/walletcmd"
 	"cairn/rpc"
 )
 
@@ -151,11 +151,11 @@ func walletAddress(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion
 	if cmdutil.Configure(cmd) != nil {
 		return nil, none
 	}
-	w, err := new(walletcmd.Selection).Open(cmdutil.NewEnv(cmd))
+	w, err := localwallet.Open(cmdutil.NewEnv(cmd))
 	if err != nil {
 		return nil, none
 	}
-	p, err := walletcmd.Params(cmdutil.NewEnv(cmd), w)
+	p, err := localwallet.Params(cmdutil.NewEnv(cmd), w)
 	if err != nil {
 		return nil, none
 	}

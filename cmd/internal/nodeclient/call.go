@@ -82,3 +82,14 @@ func CallAll(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error
 	}
 	return err
 }
+
+// FetchMiningInfo asks the command's node about its mining, and waits no longer than NodeTimeout.
+func FetchMiningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
+	node, err := env.Target().Dial()
+	if err != nil {
+		return rpc.MiningInfo{}, err
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), NodeTimeout)
+	defer cancel()
+	return Call[rpc.MiningInfo](ctx, node, "getmininginfo")
+}

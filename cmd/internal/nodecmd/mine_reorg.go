@@ -102,7 +102,7 @@ func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []
 		}
 		payments, targets = append(payments, target.Tx), append(targets, target)
 	}
-	signed, err := o.refunder.Sign(env, o.wallet, payments)
+	signed, err := o.refunder.Sign(env, payments)
 	for _, tx := range signed {
 		rivals = append(rivals, tx.Bytes())
 	}

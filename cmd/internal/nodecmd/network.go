@@ -9,9 +9,9 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
-	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
 	"cairn/node/finality"
 	"cairn/rpc"
@@ -66,7 +66,7 @@ func describeNetwork(p *chain.Params, nodes localnode.Nodes) networkInfo {
 		Halving: p.HalvingInterval(), Maturity: p.Maturity, Port: p.Ports.P2P, Nodes: append([]string{}, nodes.On(p).Names()...),
 	}
 	info.Difficulty, _ = chain.NextBits(p, p.GenesisState()).Work().Big().Float64()
-	end := walletcmd.SubsidyEndOf(p)
+	end := localwallet.SubsidyEndOf(p)
 	info.DustFrom, info.RewardsEnd, info.Height = end.Dust, end.Zero, nodes.On(p).Height()
 	info.NextSubsidy = rpc.Amount(p.Subsidy(info.Height + 1))
 	if !p.OnDemand {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/walletcmd"
+	"cairn/cmd/internal/localwallet"
 )
 
 // The types of a setting's default, besides bool, int, string and interval. They are empty by default.
@@ -51,7 +51,7 @@ func (s setting) define(f *pflag.FlagSet) {
 
 // addNodeFlags adds --wallet, and the flags of all settings.
 func addNodeFlags(c *cobra.Command) {
-	new(walletcmd.Selection).AddFlag(c)
+	localwallet.AddFlag(c)
 	addSettingFlags(c)
 }
 

@@ -9,16 +9,13 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/nodeclient"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/terminal"
-	"cairn/cmd/internal/walletview"
-	"cairn/rpc"
 	"cairn/wallet"
 )
 
 type addressOptions struct {
-	Selection
 	fresh bool
 }
 
@@ -30,13 +27,13 @@ func walletAddressCommand() *cobra.Command {
 			"address from --new, which is shown only once, and gets no rewards. All addresses stay valid.",
 		RunE: cmdutil.RunE(o.run),
 	})
-	o.AddFlag(cmd)
+	localwallet.AddFlag(cmd)
 	cmd.Flags().BoolVar(&o.fresh, "new", false, "hand out a new address")
 	return cmd
 }
 
 func (o *addressOptions) run(env *cmdutil.Env, _ []string) error {
-	result, err := o.receiveAddress(env, o.fresh)
+	result, err := receiveAddress(env, o.fresh)
 	if err != nil {
 		return err
 	}
@@ -56,12 +53,12 @@ type shownAddress struct {
 }
 
 // receiveAddress opens the wallet, and returns its own address or, if fresh is set, a new one for a customer.
-func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, error) {
-	w, err := s.Open(env)
+func receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, error) {
+	w, err := localwallet.Open(env)
 	if err != nil {
 		return shownAddress{}, err
 	}
-	p, err := Params(env, w)
+	p, err := localwallet.Params(env, w)
 	if err != nil {
 		return shownAddress{}, err
 	}
@@ -74,7 +71,7 @@ func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, 
 	if fresh {
 		a, err = customerAddress(env, w, p)
 	} else {
-		a, err = OwnAddress(env, w)
+		a, err = localwallet.OwnAddress(env, w)
 	}
 	return shownAddress{p.FormatAddress(a), p.FormatAddress(first)}, err
 }
@@ -95,22 +92,9 @@ func sayWhereAddressBelongs(env *cmdutil.Env, p *chain.Params) {
 	}
 }
 
-// OwnAddress returns the wallet's address that no customer gets. `cairn wallet address` shows it, and blocks on request
-// pay their rewards to it.
-func OwnAddress(env *cmdutil.Env, w *wallet.Wallet) (chain.Address, error) {
-	if w.Next(wallet.Receive) > 0 {
-		return w.RewardAddress()
-	}
-	prepareNewAddress(env, w)
-	if w.LowOnAddresses() {
-		return w.RewardAddress()
-	}
-	return w.NextRewardAddress()
-}
-
 // customerAddress hands out a new address, or says how to get further ones.
 func customerAddress(env *cmdutil.Env, w *wallet.Wallet, p *chain.Params) (chain.Address, error) {
-	prepareNewAddress(env, w)
+	localwallet.PrepareNewAddress(env, w)
 	a, err := w.NextCustomerAddress()
 	switch limit, ok := errors.AsType[*wallet.LimitError](err); {
 	case !ok:
@@ -122,23 +106,4 @@ func customerAddress(env *cmdutil.Env, w *wallet.Wallet, p *chain.Params) (chain
 		return a, fmt.Errorf("%w: pay any amount to the wallet's own address %s, and try again once that payment is %d blocks deep",
 			err, p.FormatAddress(*limit.Own), wallet.BuriedDepth)
 	}
-}
-
-// prepareNewAddress calls skipPaidAddresses, and warns if that fails. Until it is low on addresses, a wallet needs no
-// node for a new one.
-func prepareNewAddress(env *cmdutil.Env, w *wallet.Wallet) {
-	err := skipPaidAddresses(env, w)
-	if err != nil && (!errors.Is(err, rpc.ErrNoNode) || w.LowOnAddresses()) {
-		fmt.Fprintf(env.Err, "could not ask the node which addresses have been paid: %v\n", err)
-	}
-}
-
-// skipPaidAddresses advances the wallet's counters past the addresses that the node knows to be used. The file may be
-// an old copy, or have been restored without a node.
-func skipPaidAddresses(env *cmdutil.Env, w *wallet.Wallet) error {
-	if _, err := miningInfo(env); err != nil && !nodeclient.IsRefusal(err) { // unlike the search, this call has a time limit
-		return err
-	}
-	_, err := loadView(env, w, walletview.Options{})
-	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
@@ -17,7 +18,6 @@ import (
 )
 
 type balanceOptions struct {
-	Selection
 	gap gapOption
 	all bool
 }
@@ -30,7 +30,7 @@ func walletBalanceCommand() *cobra.Command {
 		RunE:    cmdutil.RunE(o.run),
 	})
 	cmd.Flags().BoolVar(&o.all, "all", false, "show a row for each of your nodes on this network, as that node sees its wallet")
-	o.AddFlag(cmd)
+	localwallet.AddFlag(cmd)
 	o.gap.addFlag(cmd)
 	return cmd
 }
@@ -65,7 +65,7 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 		return showAll(env, gap)
 	}
 	q := balanceQuery{gap: gap}
-	v, err := o.openView(env, q.options(env.Context()))
+	v, err := openView(env, q.options(env.Context()))
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (q *balanceQuery) options(ctx context.Context) walletview.Options {
 		if q.rate, err = estimateFeeRate(ctx, v.Node, usualWithin); err != nil {
 			return err
 		}
-		if old := v.UnlistedRewards(); old.Count > 0 && isDust(chain.Amount(old.Least), q.rate) {
+		if old := v.UnlistedRewards(); old.Count > 0 && localwallet.IsDust(chain.Amount(old.Least), q.rate) {
 			return v.ListRewards(ctx, allRewards)
 		}
 		return nil

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"cairn/chain"
+	"cairn/cmd/internal/localwallet"
 	"cairn/node/mempool"
 )
 
@@ -93,7 +94,7 @@ func (s *changeSearch) saveIfBest(change []chain.Coin) {
 }
 
 func (s *changeSearch) isSpendable(c chain.Coin) bool {
-	return s.request.Params.Mature(c, s.request.Height) && !isDust(c.Value, s.request.FeeRate)
+	return s.request.Params.Mature(c, s.request.Height) && !localwallet.IsDust(c.Value, s.request.FeeRate)
 }
 
 // feeFor returns the fee for the payment's own size, if it has the given number of inputs, and no change output.

@@ -10,16 +10,15 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/rpc"
-	"cairn/wallet"
 )
 
 const (
-	usualFeeRate = 2000 // fee rate used if the node has no estimate, in grains per 1000 bytes; twice the minimum relay fee
-	usualWithin  = 2    // default of --within, in blocks
-	maxWithin    = 1008 // highest target that estimatesmartfee accepts, in blocks
-	highFee      = 10   // a fee of more than 1/highFee of the amount is refused without --allow-high-fee
+	usualWithin = 2    // default of --within, in blocks
+	maxWithin   = 1008 // highest target that estimatesmartfee accepts, in blocks
+	highFee     = 10   // a fee of more than 1/highFee of the amount is refused without --allow-high-fee
 )
 
 // feeOptions contains the flags that determine the fee of a payment.
@@ -31,7 +30,8 @@ type feeOptions struct {
 
 func (o *feeOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Uint64Var(&o.rate, "fee-rate", usualFeeRate, "the fee in `GRAINS` per 1000 bytes; if not set, the node's estimate is used if it has one")
+	f.Uint64Var(&o.rate, "fee-rate", localwallet.UsualFeeRate,
+		"the fee in `GRAINS` per 1000 bytes; if not set, the node's estimate is used if it has one")
 	f.UintVar(&o.within, "within", usualWithin, "estimate the fee for a confirmation within this many `BLOCKS`")
 	f.BoolVar(&o.allowHigh, "allow-high-fee", false, "allow a fee above 10 % of the amount")
 }
@@ -70,12 +70,7 @@ func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.
 	if err != nil && !nodeclient.IsRefusal(err) {
 		return 0, err
 	}
-	return chain.Amount(max(cmp.Or(guess.FeeRate, usualFeeRate), info.MinFee)), nil
-}
-
-// isDust reports whether a coin is worth no more than the fee of spending it.
-func isDust(value, rate chain.Amount) bool {
-	return wallet.DustIn([]chain.Coin{{Value: value}}, rate).Coins > 0
+	return chain.Amount(max(cmp.Or(guess.FeeRate, localwallet.UsualFeeRate), info.MinFee)), nil
 }
 
 // checkFee returns an error if the fee is too high in relation to the amount, unless the user has allowed that.

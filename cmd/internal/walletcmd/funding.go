@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
@@ -19,17 +20,17 @@ import (
 // fundingAdvice returns a sentence that says how a wallet without coins gets some, given the state of its node. It
 // returns "" if it cannot ask a node on a server, because a new node would take that one's address.
 func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
-	p, err := Params(env, w)
+	p, err := localwallet.Params(env, w)
 	if _, hasServer := env.IgnoredServer(); err != nil || hasServer {
 		return ""
 	}
-	m, err := miningInfo(env)
+	m, err := nodeclient.FetchMiningInfo(env)
 	_, isOwn := env.Target().SilentNode()
 	isStopped := isOwn && errors.Is(err, rpc.ErrNoNode)
 	if isStopped {
 		m.Blocks = env.Target().Nodes().On(p).Height()
 	}
-	switch ended := EndedSubsidy(p, m.Blocks+1); {
+	switch ended := localwallet.EndedSubsidy(p, m.Blocks+1); {
 	case err != nil && !isStopped:
 		return ""
 	case ended != "":
@@ -50,16 +51,6 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 
 func maturityWords(p *chain.Params) string {
 	return english.Plural(p.Maturity, "block", "blocks") + " deep"
-}
-
-func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
-	node, err := env.Target().Dial()
-	if err != nil {
-		return rpc.MiningInfo{}, err
-	}
-	ctx, cancel := context.WithTimeout(env.Context(), nodeclient.NodeTimeout)
-	defer cancel()
-	return nodeclient.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
 }
 
 // minesFor reports whether a node's block rewards go to a wallet. Only the addresses that a node has recently
@@ -126,6 +117,6 @@ func (s *spender) rewardWillCover(short *wallet.NotEnough) bool {
 	if !soon || short.Have > 0 || !willCover {
 		return false
 	}
-	m, err := miningInfo(s.env)
+	m, err := nodeclient.FetchMiningInfo(s.env)
 	return err == nil && m.Mining.On && !m.Mining.IsPaused() && minesFor(m, p, s.Wallet)
 }

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/terminal"
 	"cairn/cmd/internal/walletview"
@@ -32,7 +33,6 @@ const (
 )
 
 type historyOptions struct {
-	Selection
 	limit    int
 	payments bool
 }
@@ -57,7 +57,7 @@ func walletHistoryCommand() *cobra.Command {
 			"to this wallet shows only its fee. A pipe gets whole ids and addresses.",
 		RunE: cmdutil.RunE(o.run),
 	})
-	o.AddFlag(cmd)
+	localwallet.AddFlag(cmd)
 	cmd.Flags().IntVar(&o.limit, "limit", defaultLimit, "show only the newest `N` entries; 0 shows all")
 	cmd.Flags().BoolVar(&o.payments, "payments", false, "leave out rewards, so that --limit N shows the newest N payments")
 	return cmd
@@ -112,7 +112,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	}
 	var ledger *walletview.Ledger
 	var h walletview.History
-	v, err := o.openView(env, walletview.Options{Use: func(v *walletview.View) (err error) {
+	v, err := openView(env, walletview.Options{Use: func(v *walletview.View) (err error) {
 		if ledger, err = v.Ledger(env.Context()); err != nil {
 			return err
 		}

@@ -18,8 +18,7 @@ type Refunder struct{ options spendOptions }
 func (r *Refunder) AddFlags(cmd *cobra.Command) { r.options.passphraseOptions.addFlags(cmd) }
 
 // Sign returns a rival for each of a wallet's payments, which pays its coins back to the wallet.
-func (r *Refunder) Sign(env *cmdutil.Env, from Selection, payments []*chain.Tx) (rivals []*chain.Tx, err error) {
-	r.options.Selection = from
+func (r *Refunder) Sign(env *cmdutil.Env, payments []*chain.Tx) (rivals []*chain.Tx, err error) {
 	err = r.options.withSpender(env, nil, func(s *spender) error {
 		for _, tx := range payments {
 			if slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }) {

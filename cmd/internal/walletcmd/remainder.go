@@ -6,6 +6,8 @@ import (
 	"io"
 
 	"cairn/chain"
+	"cairn/cmd/internal/localwallet"
+	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -31,7 +33,7 @@ func (s *spender) remainderAfter(txs []*chain.Tx) (r remainder) {
 		case c.SpentBy != nil || spent[c.OutPoint]:
 		case !c.Confirmed:
 			r.Unconfirmed += rpc.Amount(c.Value)
-		case !s.Mature(c) && !isUsualDust(c.Value):
+		case !s.Mature(c) && !localwallet.IsUsualDust(c.Value):
 			r.Immature += rpc.Amount(c.Value)
 		}
 	}
@@ -42,7 +44,7 @@ func (s *spender) remainderAfter(txs []*chain.Tx) (r remainder) {
 // nodeMinesForWallet reports whether the node's miner is running, and pays this wallet. It returns false if the node
 // does not say.
 func (s *spender) nodeMinesForWallet() bool {
-	m, err := miningInfo(s.env)
+	m, err := nodeclient.FetchMiningInfo(s.env)
 	if err != nil || !m.Mining.On {
 		return false
 	}

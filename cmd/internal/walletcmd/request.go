@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/terminal"
 	"cairn/rpc"
 )
@@ -18,7 +19,6 @@ import (
 const maxText = 380
 
 type requestOptions struct {
-	Selection
 	label, message string
 	qr             bool
 }
@@ -33,7 +33,7 @@ func walletRequestCommand() *cobra.Command {
 		Args:    cmdutil.RangeArgs(0, "AMOUNT"),
 		RunE:    cmdutil.RunE(o.run),
 	})
-	o.AddFlag(cmd)
+	localwallet.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, cmdutil.NegativeAmount)
 	cmd.Flags().StringVar(&o.label, "label", "", "the `NAME` of the recipient")
 	cmd.Flags().StringVar(&o.message, "message", "",
@@ -55,7 +55,7 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) error {
 		return cmdutil.Usagef("the label and the message are too long for a QR code: the request has %d bytes, at most %d are allowed",
 			n, maxText)
 	}
-	to, err := o.receiveAddress(env, true)
+	to, err := receiveAddress(env, true)
 	if err != nil {
 		return err
 	}

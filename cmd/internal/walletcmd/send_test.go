@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/confirmation"
+	"cairn/cmd/internal/localwallet"
 	"cairn/rpc"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
@@ -79,7 +80,7 @@ func TestSendUsesOnlySpendableCoins(t *testing.T) {
 	if len(tx.Outputs) != 2 || paid < 0 || tx.Outputs[paid].Value != 1_250_000_000 {
 		t.Fatalf("pays %+v", tx.Outputs)
 	}
-	fee := (usualFeeRate*tx.Size() + 999) / 1000
+	fee := (localwallet.UsualFeeRate*tx.Size() + 999) / 1000
 	if *got.ID != tx.ID() || int(got.Fee) != fee || got.Amount != 1_250_000_000 || got.Change != rpc.Amount(750_000_000-fee) {
 		t.Errorf("says %+v for a fee of %d", got, fee)
 	}
@@ -200,7 +201,7 @@ func TestSendPaysMempoolMinimumFee(t *testing.T) {
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run", "--fee-rate", "1500").Expect(t, cmdutil.ExitFailure, "at least 9000 grains")
 	f.Answer("estimatesmartfee", rpc.Errorf(rpc.Misc, "it knows too little"))
 	f.Answer("getmempoolinfo", rpc.PoolInfo{MinFee: 1000})
-	if got := rateOf(); got != usualFeeRate {
+	if got := rateOf(); got != localwallet.UsualFeeRate {
 		t.Errorf("%d grains per 1000 bytes without an estimate", got)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/valuetext"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
@@ -19,7 +20,6 @@ import (
 
 // spendOptions contains the flags that `cairn send`, `cairn bump` and `cairn cancel` have in common.
 type spendOptions struct {
-	Selection
 	passphraseOptions
 	feeOptions
 	dryRun, yes bool
@@ -28,7 +28,7 @@ type spendOptions struct {
 // addFlags adds the flags to a command. The last argument is the description of --yes.
 func (o *spendOptions) addFlags(cmd *cobra.Command, yes string) {
 	cmdutil.WithNodeFlags(cmd)
-	o.AddFlag(cmd)
+	localwallet.AddFlag(cmd)
 	o.passphraseOptions.addFlags(cmd)
 	o.feeOptions.addFlags(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the payment without sending it")
@@ -48,7 +48,7 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 	if err := checkSpendFlags(env); err != nil {
 		return err
 	}
-	w, err := o.Open(env)
+	w, err := localwallet.Open(env)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 			}
 		}()
 	}
-	v, err := loadView(env, w, walletview.Options{Use: read, Writes: o.writeMode()})
+	v, err := localwallet.LoadView(env, w, walletview.Options{Use: read, Writes: o.writeMode()})
 	if err != nil {
 		return err
 	}

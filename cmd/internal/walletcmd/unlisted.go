@@ -5,6 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localwallet"
 	"cairn/cmd/internal/walletview"
 	"cairn/wallet"
 )
@@ -29,7 +30,7 @@ func (s *spender) mayPayWithUnlistedRewards(r wallet.Request) bool {
 	switch {
 	case unlisted.Count == 0, r.All:
 		return false
-	case isDust(least, r.FeeRate): // the listed ones may not even fill a payment
+	case localwallet.IsDust(least, r.FeeRate): // the listed ones may not even fill a payment
 		return true
 	}
 	// No listed reward is smaller than the least. So the others add the most if one of them has all their surplus.

@@ -1,4 +1,4 @@
-package walletcmd
+package localwallet
 
 import (
 	"fmt"
@@ -21,18 +21,15 @@ func SubsidyEndOf(p *chain.Params) SubsidyEnd {
 		}
 		return max(halving, 1) // the genesis block has no subsidy
 	}
-	return SubsidyEnd{Dust: first(isUsualDust), Zero: first(func(a chain.Amount) bool { return a == 0 })}
+	return SubsidyEnd{Dust: first(IsUsualDust), Zero: first(func(a chain.Amount) bool { return a == 0 })}
 }
-
-// isUsualDust reports whether a coin is not worth the usual fee of spending it.
-func isUsualDust(value chain.Amount) bool { return isDust(value, usualFeeRate) }
 
 // EndedSubsidy returns a sentence that says why the block at a height creates no usable coins, or "" if it does.
 func EndedSubsidy(p *chain.Params, height uint64) string {
 	switch subsidy := p.Subsidy(height); {
 	case subsidy == 0:
 		return fmt.Sprintf("the rewards of %s ended at block %d, so miners earn only fees", p.Name, SubsidyEndOf(p).Zero)
-	case isUsualDust(subsidy):
+	case IsUsualDust(subsidy):
 		return fmt.Sprintf("the reward of %s is only %v CRN, which is not worth the fee of spending it", p.Name, subsidy.Text())
 	}
 	return ""
