@@ -5,7 +5,6 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
-	"cairn/cmd/internal/nodecmd"
 	"cairn/lab/labdir"
 )
 
@@ -26,7 +25,7 @@ func (t *takeover) confirmTakeover(env *cmdutil.Env, dirs ...string) error {
 		if t.force || computer == "" || labdir.IsRunning(dir) { // the lock protects a running lab
 			continue
 		}
-		if err := nodecmd.ConfirmEnded(env, "lab", labdir.MayRunOn(tilde(dir), computer), "add --force"); err != nil {
+		if err := env.ConfirmEnded("lab", labdir.MayRunOn(tilde(dir), computer), "add --force"); err != nil {
 			return err
 		}
 	}

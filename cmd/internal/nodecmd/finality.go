@@ -18,7 +18,6 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/statustext"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/atomicfile"
@@ -31,7 +30,7 @@ import (
 // FinalityCommand returns the command `cairn finality`.
 func FinalityCommand() *cobra.Command {
 	return cmdutil.Group("finality", "Set up validators, whose votes make blocks final, and check evidence against them",
-		finalityKeyCommand(), finalityNetworkCommand(), query.VerifyEvidenceCommand())
+		finalityKeyCommand(), finalityNetworkCommand(), finalityVerifyCommand())
 }
 
 func finalityKeyCommand() *cobra.Command {

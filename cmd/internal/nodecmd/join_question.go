@@ -164,7 +164,7 @@ func (t *takeover) ask(env *cmdutil.Env, n localnode.Node, q question) (warnings
 		return []string{fmt.Sprintf("%s, so joining %s; next time, %s", q.danger, q.effect, q.cure)}, nil
 	}
 	choice := fmt.Sprintf("%s.\nJoining %s.%s\nTo %s instead, %s", q.danger, q.effect, q.excuse, q.instead, q.cure)
-	if !canAsk(env) {
+	if !env.CanAsk() {
 		return nil, fmt.Errorf("%s\n%v has not joined: to join anyway, %s", choice, n, t.forceAdvice())
 	}
 	fmt.Fprintln(env.Err, terminal.FitLines(env.Err, terminal.Printable(choice)))

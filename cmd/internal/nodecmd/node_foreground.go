@@ -52,7 +52,7 @@ func confirmLostFlags(env *cmdutil.Env, given localnode.Flags) error {
 		return nil
 	case n.IsRunning(): // the start fails, and changes nothing
 		return nil
-	case !isAttended(env), !canAsk(env):
+	case !isAttended(env), !env.CanAsk():
 		return nil
 	}
 	effect := fmt.Sprintf("In the foreground, %v uses only the flags that you give, and forgets these:", n)

@@ -1,4 +1,4 @@
-package query
+package nodecmd
 
 import (
 	"encoding/json"
@@ -15,8 +15,8 @@ import (
 	"cairn/node/finality"
 )
 
-// VerifyEvidenceCommand returns the command `cairn finality verify`.
-func VerifyEvidenceCommand() *cobra.Command {
+// finalityVerifyCommand returns the command `cairn finality verify`.
+func finalityVerifyCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "verify {FILE | -}", Short: "Check evidence against validators, without a node or a chain",
 		Long: "Verifies every signature in a file of evidence, and prints the blocks that it proves final\n" +
@@ -58,7 +58,7 @@ func verifyEvidence(env *cmdutil.Env, args []string) error {
 	}
 	v.Genesis, v.members = e.Genesis, e.Committee.Members
 	if t := env.Target(); t.HasNetwork() || t.DataDir.IsSet() {
-		if v.Network, err = networkOf(env, &e); err != nil {
+		if v.Network, err = networkOfEvidence(env, &e); err != nil {
 			return err
 		}
 	}
@@ -72,8 +72,9 @@ func isNewerEvidence(format string) bool {
 	return err == nil && version > 1
 }
 
-// networkOf returns the name of the network that the user has selected, or an error if the evidence is about another.
-func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
+// networkOfEvidence returns the name of the network that the user has selected, or an error if the evidence is about
+// another.
+func networkOfEvidence(env *cmdutil.Env, e *finality.Evidence) (string, error) {
 	selected := env.Target().NamedNetwork // not Params: the default data directory may belong to another network of the same name
 	if env.Target().DataDir.IsSet() {
 		selected = env.Target().Params
