@@ -223,6 +223,9 @@ func (s *source) internal(spec *ast.ImportSpec, name string, test bool) {
 	case target.dir == s.row.dir && (under(name, s.folder) || forTests(s.folder)):
 	case target.dir == s.row.dir:
 		s.violation(spec.Pos(), "%s imports %s: a subpackage never imports its parent or a sibling", s.folder, name)
+	case target.layer == commandLayer && !test && s.folder != "cmd/cairn":
+		s.violation(spec.Pos(), "%s imports %s: only cmd/cairn imports a package of commands", s.folder, name)
+	case target.layer == commandLayer && s.row.layer == commandLayer: // a test runs other commands
 	case target.layer == s.row.layer:
 		s.violation(spec.Pos(), "%s imports %s: both are in layer %d", s.folder, name, target.layer)
 	case target.layer > s.row.layer:

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"cairn/test/testfile"
 )
 
 // A sample is a source file with part of the violation that it must cause, or with "" if it must cause none.
@@ -81,6 +84,35 @@ func TestInspectRejectsForbiddenImports(t *testing.T) {
 		importing("daemon/node.go", "cairn/test/testfile", "which is for tests"),
 	} {
 		c.check(t)
+	}
+}
+
+func TestInspectRejectsImportsOfCommands(t *testing.T) {
+	const query, onlyRoot = "cairn/cmd/internal/query", "only cmd/cairn imports a package of commands"
+	for _, c := range []sample{
+		importing("cmd/cairn/root.go", query, ""),
+		importing("cmd/internal/walletcmd/send.go", query, onlyRoot),
+		importing("cmd/internal/confirmation/wait.go", query, onlyRoot),
+		importing("test/load/node.go", query, onlyRoot),
+		importing("cmd/internal/walletcmd/send.go", "cairn/cmd/internal/confirmation", ""),
+		importing("cmd/internal/walletcmd/main_test.go", query, ""),
+		importing("cmd/internal/confirmation/wait_test.go", query, "imports go down"),
+		importing("cmd/internal/confirmation/main_x_test.go", query, ""),
+	} {
+		c.check(t)
+	}
+}
+
+// A new package of commands must not escape that rule in a lower layer.
+func TestCommandLayerHasEachPackageThatRootAddsCommandsFrom(t *testing.T) {
+	constructors := regexp.MustCompile(`(\w+)\.\w*Command\(`).FindAllStringSubmatch(testfile.Text(t, "../../cmd/cairn/root.go"), -1)
+	if len(constructors) == 0 {
+		t.Fatal("cmd/cairn/root.go calls no constructor of a command")
+	}
+	for _, c := range constructors {
+		if r, _ := rowOf("cmd/internal/" + c[1]); r.layer != commandLayer {
+			t.Errorf("put cmd/internal/%s in commandLayer, in %s", c[1], tableFile)
+		}
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/chain"
-	"cairn/cmd/internal/nodecmd"
+	"cairn/cmd/internal/noderun"
 	"cairn/daemon"
 	"cairn/daemon/history"
 	"cairn/daemon/recorder"
@@ -28,8 +28,8 @@ import (
 
 // labNodeCommand returns the command `cairn lab node`, with which a lab starts its nodes. It works like `cairn node`,
 // but also reads orders from standard input, with which the lab injects faults.
-func labNodeCommand() *cobra.Command {
-	c := nodecmd.NodeCommand(new(faults))
+func labNodeCommand(newNode func(noderun.FaultInjector) *cobra.Command) *cobra.Command {
+	c := newNode(new(faults))
 	c.Hidden = true
 	return c
 }

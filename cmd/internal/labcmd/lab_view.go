@@ -17,7 +17,6 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/terminal"
-	"cairn/cmd/internal/tui"
 	"cairn/cmd/internal/valuetext"
 	"cairn/internal/english"
 	"cairn/lab"
@@ -147,8 +146,8 @@ func (s sender) payNeighbour(ctx context.Context, l *lab.Lab, amount string) (id
 	return sent.ID, nil
 }
 
-// Payer returns the function that the key p of `cairn watch` calls in a lab. newRoot is as in LabCommand.
-func Payer(newRoot func() *cobra.Command) tui.LabPayer { return sender(newRoot).payOneCoin }
+// Payer returns the function that the key p of `cairn watch` calls in a lab. newRoot is as in OtherCommands.
+func Payer(newRoot func() *cobra.Command) labview.Payer { return sender(newRoot).payOneCoin }
 
 func (s sender) payOneCoin(ctx context.Context, l *lab.Lab) error {
 	_, err := s.payNeighbour(ctx, l, "1")

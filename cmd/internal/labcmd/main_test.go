@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/noderun"
 )
 
 func TestMain(m *testing.M) {
@@ -16,6 +17,7 @@ func TestMain(m *testing.M) {
 		log.Fatal("a test has started a process of a lab")
 	}
 	cmdtest.Main(m, func() *cobra.Command {
-		return cmdtest.Tree(LabCommand(cmdtest.NewTree), SimCommand())
+		noNode := func(noderun.FaultInjector) *cobra.Command { return &cobra.Command{Use: "node"} }
+		return cmdtest.Tree(LabCommand(OtherCommands{NewRoot: cmdtest.NewTree, NewNode: noNode}), SimCommand())
 	})
 }

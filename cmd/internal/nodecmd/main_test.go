@@ -13,7 +13,7 @@ import (
 func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command {
 		return cmdtest.Tree(
-			NodeCommand(nil), NetworkCommand(), DBCommand(), MineCommand(), RegtestCommand(), FinalityCommand(),
+			NodeCommand(nil), NetworkCommand(), DBCommand(), MineCommand(new(walletcmd.Refunder)), RegtestCommand(), FinalityCommand(),
 			query.StatusCommand(), query.ProofCommand(), query.WaitCommand(), walletcmd.SendCommand(), walletcmd.WalletCommand(),
 			walletcmd.BumpCommand(), walletcmd.CancelCommand(),
 		)

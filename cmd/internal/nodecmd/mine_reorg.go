@@ -14,22 +14,29 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
-	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
 	"cairn/miner/reorg"
 	"cairn/rpc"
 )
 
+// A Refunder signs the rivals for `cairn mine reorg --double-spend` with the user's wallet.
+type Refunder interface {
+	// AddFlags adds the flags that unlock the wallet to a command.
+	AddFlags(cmd *cobra.Command)
+	// Sign returns a rival for each of the wallet's payments, which pays its coins back to the wallet.
+	Sign(env *cmdutil.Env, payments []*chain.Tx) (rivals []*chain.Tx, err error)
+}
+
 type reorgOptions struct {
 	generateOptions
 	drop, doubleSpend []string
-	refunder          walletcmd.Refunder
+	refunder          Refunder
 }
 
 const invalidDepth = "%q is not a valid depth: give the number of blocks to undo, 1 or more"
 
-func mineReorgCommand() *cobra.Command {
-	var o reorgOptions
+func mineReorgCommand(refunder Refunder) *cobra.Command {
+	o := reorgOptions{refunder: refunder}
 	cmd := cmdutil.ClientCommand("reorg DEPTH", "Undo the newest blocks by mining a heavier branch", cmdutil.ExactArgs("DEPTH"), o.run)
 	cmd.Long = "Replaces the newest DEPTH blocks by a heavier branch, so that you can test a program against\n" +
 		"a real reorganisation. Their payments are mined again at the same heights, unless they are\n" +

@@ -26,16 +26,13 @@ const (
 	restPerNode = 20 * time.Millisecond // additional time between two polls of a larger lab
 )
 
-// LabPayer makes a small payment from the first node of a lab to the second.
-type LabPayer func(ctx context.Context, l *lab.Lab) error
-
 // WatchLab shows the live screen for a lab that has just started, and makes its first payment. It returns when the user
 // presses q.
-func WatchLab(ctx context.Context, l *lab.Lab, pay LabPayer) error {
+func WatchLab(ctx context.Context, l *lab.Lab, pay labview.Payer) error {
 	return watchLab(ctx, l, pay, &screen{title: "lab", payAtOnce: true, endsLab: true}, nil)
 }
 
-func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []chain.Hash) error {
+func watchLab(ctx context.Context, l *lab.Lab, pay labview.Payer, s *screen, named []chain.Hash) error {
 	v := labview.NewPoller(l)
 	source := &labSource{observer: newObserver(named, maxShown), v: v}
 	s.source, source.payments.onlyNew = source, s.until.onlyNew

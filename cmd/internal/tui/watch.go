@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/confirmation"
 	"cairn/cmd/internal/flagname"
+	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/nodeclient"
 	"cairn/cmd/internal/terminal"
 	"cairn/lab"
@@ -23,11 +24,11 @@ type watchOptions struct {
 	lines   bool
 	onlyNew bool
 	until   int64
-	pay     LabPayer
+	pay     labview.Payer
 }
 
 // WatchCommand returns the command `cairn watch`. In a lab, its key p calls pay.
-func WatchCommand(pay LabPayer) *cobra.Command {
+func WatchCommand(pay labview.Payer) *cobra.Command {
 	o := watchOptions{pay: pay}
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "watch [TXID…]", Short: "Watch the depth of payments converge across the nodes",
