@@ -7,17 +7,8 @@
 //	cairnwasm               the simulator as a WebAssembly library, for the page
 //	cairnwasm/build         compiles and compresses that library
 //
-// A command line passes through these, in this order:
-//
-//	internal/cmdutil        what all commands share: flags and their sources, output, exit codes. It depends on
-//	                        neither libp2p nor Badger, which would slow down the linking of every test of a command
-//	internal/configfile     cairn.toml: its keys, its reader, and the file that `config init` writes
-//	internal/target         which node a command means
-//	internal/localnode      this user's nodes: their names, folders and last starts; named networks
-//	internal/hint           finds the command that the user meant by a line that has failed
-//	internal/flagname       what other programs call Cairn's flags
-//
-// These have the commands:
+// These have the commands. Only cairn and tests import them, so a command can change without the others. If a command
+// runs another, as `cairn lab` runs `cairn node`, cairn/root.go passes that in.
 //
 //	internal/nodecmd        node, network, regtest, mine, db and finality: resolves a node's settings, and manages
 //	                        nodes
@@ -27,7 +18,33 @@
 //	internal/labcmd         lab and sim
 //	internal/coursecmd      course
 //
-// The commands build on these:
+// These read a command line, and find its node:
+//
+//	internal/cmdutil        runs a command: its Env, flags and their sources, prompts, signals and exit codes. It
+//	                        depends on neither libp2p nor Badger, which would slow down the linking of its users' tests
+//	internal/configfile     cairn.toml: its keys, its reader, and the file that `config init` writes
+//	internal/target         which node a command means
+//	internal/localnode      this user's nodes: their names, folders and last starts; named networks
+//	internal/hint           finds the command that the user meant by a line that has failed
+//	internal/flagname       what other programs call Cairn's flags
+//
+// These ask a node, and read wallets:
+//
+//	internal/nodeclient     calls a node, and resolves abbreviated ids and the names of peers and payees
+//	internal/confirmation   waits for payments, and describes their depth, risk and verdict
+//	internal/localwallet    opens the user's wallet
+//	internal/walletview     a wallet's coins, balance, used addresses and history as one node reports them, with a
+//	                        cache
+//	internal/labview        polls the nodes of a running lab
+//
+// These format text, and parse it:
+//
+//	internal/terminal       text that fits the terminal: wrapping, tables, lists and progress bars
+//	internal/valuetext      values such as durations, hash rates and probabilities
+//	internal/statustext     a node's state: its stalls, warnings and mining
+//	internal/invoice        payment requests
+//
+// These run a node, or another program:
 //
 //	internal/noderun        runs one node from its resolved settings; knows no flags
 //	internal/neighbourhood  reads the folders of this user's other nodes on a network, and decides which are linked
@@ -36,17 +53,7 @@
 //	                        verified
 //	internal/mmaphook       lets the store allocate disk space before Badger maps a file into memory, and turns off
 //	                        read-ahead for its logs
-//	internal/walletview     a wallet's coins, balance, used addresses and history as one node reports them, with a
-//	                        cache
-//	internal/nodeclient     asks a node, and resolves abbreviated ids and names
-//	internal/subprocess     runs other programs: children, detached processes, the pager and the browser
-//	internal/confirmation   waits for payments, and describes their depth, risk and verdict
-//	internal/localwallet    opens the user's wallet
-//	internal/statustext     describes a node's state: its stalls, warnings and mining
-//	internal/terminal       text that fits the terminal: wrapping, tables, lists and progress bars
-//	internal/valuetext      formats and parses values, such as durations, hash rates and probabilities
-//	internal/invoice        reads and writes payment requests
-//	internal/labview        polls the nodes of a running lab
+//	internal/subprocess     child and detached processes, the pager and the browser
 //
 // Only tests use these:
 //

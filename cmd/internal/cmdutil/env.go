@@ -14,7 +14,7 @@ import (
 // means. A command's own flags are in its options struct.
 type Env struct {
 	In      io.Reader
-	Out     io.Writer // for results, which may be data; text should pass through Printable
+	Out     io.Writer // for results, which may be data; text should pass through terminal.Printable
 	Err     io.Writer // for progress, warnings and prompts
 	JSON    bool      // whether results are printed as JSON
 	Quiet   bool      // whether the user has given --quiet

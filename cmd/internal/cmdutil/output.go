@@ -13,7 +13,7 @@ import (
 
 // Show prints the result of a command. With --json, it prints the result as JSON. Otherwise it calls the given
 // function, which writes the result as text. On a terminal, long lines are wrapped, unless they are written to
-// Verbatim.
+// terminal.Verbatim.
 func (env *Env) Show(result any, say func(io.Writer)) error {
 	_, err := env.printResult(result, say)
 	return err

@@ -21,7 +21,7 @@ type PeerNames map[string]string
 // nameOf returns the name in a user agent as screens show it.
 func nameOf(agent string) string { return rpc.Clean(nodename.Shown(agent)) }
 
-// hasName reports whether the user means a node's name, in full or as screens show it. word has passed Sanitize.
+// hasName reports whether the user means a node's name, in full or as screens show it. word is sanitized.
 func hasName(agent, word string) bool {
 	if word == "" {
 		return false

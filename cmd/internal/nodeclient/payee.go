@@ -25,7 +25,7 @@ func PayeeAddress(nodes localnode.Nodes, p *chain.Params, word string) (chain.Ad
 	return a, err
 }
 
-// IsPayeeName reports whether a word that has passed Sanitize is one of the user's names, or stands for a classmate.
+// IsPayeeName reports whether a sanitized word is one of the user's names, or stands for a classmate.
 func IsPayeeName(env *cmdutil.Env, word string) bool {
 	_, isClassmate := classmate.CutPrefix(word)
 	return isClassmate || env.Target().Nodes().HasPayee(word)

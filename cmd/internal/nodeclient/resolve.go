@@ -15,7 +15,7 @@ import (
 
 const (
 	IDDigits      = 64 // number of digits in a full id
-	ShownDigits   = 8  // number of digits in an id that Abbreviate has shortened
+	ShownDigits   = 8  // number of digits in an id that terminal.Abbreviate has shortened
 	fewCandidates = 5  // maximum number of ids that the error for an ambiguous id lists
 )
 

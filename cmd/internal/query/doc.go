@@ -1,3 +1,3 @@
 // Package query contains the commands that query a running node by RPC: status, tips, block, tx, explain, mempool,
-// peers, proof, verify-proof, risk, rpc and wait. Other commands use its Waiter, and its wording for depths and risks.
+// peers, proof, verify-proof, risk, rpc and wait.
 package query

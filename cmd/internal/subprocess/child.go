@@ -19,7 +19,7 @@ const (
 
 // Run runs another program with this one's streams, and returns its exit code. A signal to this program interrupts
 // it. If it then does not exit in time, it is terminated, and at last killed. It is killed at once when forced ends
-// (see CatchForcedExit).
+// (see Env.CatchForcedExit).
 func Run(forced context.Context, env *cmdutil.Env, args, environ []string) (code int, _ error) {
 	child := exec.CommandContext(env.Context(), args[0], args[1:]...)
 	child.Env = environ

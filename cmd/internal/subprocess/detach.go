@@ -70,7 +70,7 @@ func (d *Detached) logged() string {
 	return string(text)
 }
 
-// failure returns the error that the process has printed with PrintError.
+// failure returns the error that the process has printed with cmdutil.PrintError.
 func (d *Detached) failure() error {
 	_, text, found := strings.Cut("\n"+d.logged(), "\ncairn: ")
 	if !found {

@@ -6,7 +6,7 @@ import (
 )
 
 // AbbreviateFor applies the rule for ids and addresses in lists and details: a terminal gets their ends, and a pipe
-// gets them whole. ResolveID accepts both. A command's subject, a suggested command and a user's text are never
+// gets them whole. Commands accept both. A command's subject, a suggested command and a user's text are never
 // abbreviated, so callers leave them out.
 func AbbreviateFor(w io.Writer, text string) string {
 	if Width(w) == 0 {

@@ -10,8 +10,9 @@ import (
 	"cairn/wallet"
 )
 
-// openView opens the wallet, and calls LoadView for a command that only reads. The result of a wider search than usual
-// must still be written, because other commands would not find these addresses, and could hand them out again.
+// openView opens the wallet, and calls localwallet.LoadView for a command that only reads. The result of a wider search
+// than usual must still be written, because other commands would not find these addresses, and could hand them out
+// again.
 func openView(env *cmdutil.Env, o walletview.Options) (*walletview.View, error) {
 	w, err := localwallet.Open(env)
 	if err != nil {
