@@ -78,7 +78,7 @@ func (a *Answer) Fill(w Want, bodies []chain.RawBlock) error {
 	a.Read = len(bodies[0])
 	b, err := chain.DecodeBlock(bodies[0])
 	if err != nil {
-		// nolint:errorlint // not wrapped, because a rule error would be blamed on a peer
+		// not wrapped, because a rule error would be blamed on a peer
 		return fmt.Errorf("read block %v: %v", bodies[0].ID(), err)
 	}
 	switch w {

@@ -11,7 +11,7 @@ import (
 // damaged returns an error for unreadable data in the database. It does not wrap err. If err is a chain.RuleError,
 // the node would otherwise blame the peer that sent the block.
 func damaged(what string, id any, err error) error {
-	// nolint:errorlint // err is not wrapped, because a rule error would be blamed on a peer
+	// err is not wrapped, because a rule error would be blamed on a peer
 	return fmt.Errorf("the database is damaged: %s of %v: %v: stop the node and run `cairn db verify`", what, id, err)
 }
 

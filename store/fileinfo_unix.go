@@ -27,7 +27,7 @@ func ownerOf(name string) (owner, self string) {
 // is less than the file's size.
 func diskSpace(info fs.FileInfo) int64 {
 	if s, ok := info.Sys().(*syscall.Stat_t); ok {
-		return int64(s.Blocks) * 512 //nolint:unconvert // Blocks counts units of 512 bytes; its type depends on the operating system
+		return int64(s.Blocks) * 512 // Blocks counts units of 512 bytes; its type depends on the operating system
 	}
 	return info.Size()
 }

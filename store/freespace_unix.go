@@ -10,5 +10,5 @@ func free(dir string) (uint64, error) {
 	if err := unix.Statfs(dir, &s); err != nil {
 		return 0, err
 	}
-	return uint64(s.Bavail) * uint64(s.Bsize), nil //nolint:unconvert // the types of these fields depend on the operating system
+	return uint64(s.Bavail) * uint64(s.Bsize), nil // the types of these fields depend on the operating system
 }

@@ -107,7 +107,7 @@ func (q queries) eachItem(keys span, visit func(HistoryItem) (more bool)) error 
 }
 
 func enough(err error) error {
-	if err == errEnough { //nolint:errorlint // errEnough is never wrapped
+	if err == errEnough { // errEnough is never wrapped
 		return nil
 	}
 	return err

@@ -10,10 +10,10 @@ import (
 // stream returns a random number generator for one purpose. Its seed is a hash of the arguments, so that generators
 // with similar arguments are independent of each other.
 func stream(seed uint64, purpose string, number int) *rand.Rand {
-	h := fnv.New128a()
-	h.Write(binary.LittleEndian.AppendUint64(nil, seed))           //nolint:errcheck // writing to a hash never fails
-	h.Write(binary.LittleEndian.AppendUint64(nil, uint64(number))) //nolint:errcheck // writing to a hash never fails
-	h.Write([]byte(purpose))                                       //nolint:errcheck // writing to a hash never fails
+	h := fnv.New128a() // writing to a hash never fails
+	h.Write(binary.LittleEndian.AppendUint64(nil, seed))
+	h.Write(binary.LittleEndian.AppendUint64(nil, uint64(number)))
+	h.Write([]byte(purpose))
 	sum := h.Sum(nil)
 	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(sum), binary.LittleEndian.Uint64(sum[8:])))
 }

@@ -17,7 +17,7 @@ const leastRead = chain.HeaderSize
 func CheckOverwrite(path string, ours func(begin string) bool) error {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return nil //nolint:nilerr // ignore the error, because writing the file will report it
+		return nil // ignore the error, because writing the file will report it
 	}
 	f, err := os.Open(path)
 	if err != nil {

@@ -112,7 +112,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 	defer cancel()
 	p, err := node.Network(ctx)
 	if err != nil {
-		return r, nil //nolint:nilerr // the wait reports a node that does not answer
+		return r, nil // the wait reports a node that does not answer
 	}
 	if _, err := p.ParseAddress(r.Address); err != nil {
 		return r, cmdutil.Usagef("%w", err)

@@ -38,7 +38,7 @@ func ResolvePeer(env *cmdutil.Env, node *rpc.Client, s string) (string, error) {
 	}
 	agents, err := knownAgents(env, node)
 	if err != nil {
-		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
+		return word, nil // ignore the error, because the command's own call to the node will report it
 	}
 	found := peersCalled(agents, word)
 	own, notOwn := env.Target().FindOnNetwork(word)

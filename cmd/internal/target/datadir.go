@@ -72,7 +72,7 @@ func (t Target) Params() (*chain.Params, error) {
 	}
 	dir, err := t.dirOn(asked.Name)
 	if err != nil {
-		return asked, nil //nolint:nilerr // commands that need the data directory report the error
+		return asked, nil // commands that need the data directory report the error
 	}
 	n := localnode.At(dir)
 	if n.Params == nil {

@@ -23,7 +23,7 @@ type Result struct {
 
 // run is one network with one or more guests. After a failure, its guests ignore all further events.
 type run struct {
-	ctx     context.Context //nolint:containedctx // a run lives only as long as the call that plays it
+	ctx     context.Context // a run lives only as long as the call that plays it
 	program Program
 	seed    uint64
 	rand    *rand.Rand

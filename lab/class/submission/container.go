@@ -154,7 +154,7 @@ func (s *submission) searchMail(text string, depth int) (isMail bool, err error)
 	message, err := mail.ReadMessage(strings.NewReader(text[len(beforeHeader.FindString(text)):]))
 	if err != nil ||
 		message.Header.Get("Content-Type")+message.Header.Get("Content-Transfer-Encoding")+message.Header.Get("Message-Id") == "" {
-		return false, nil //nolint:nilerr // the error means that the text is no e-mail
+		return false, nil // the error means that the text is no e-mail
 	}
 	const next = "\n\nFrom " // a mailbox escapes such lines inside its messages
 	if !strings.HasPrefix(text, "From ") || !strings.Contains(text, next) {
@@ -192,7 +192,7 @@ func (s *submission) searchMailPart(header textproto.MIMEHeader, body io.Reader,
 	parts := multipart.NewReader(body, params["boundary"])
 	for s.ctx.Err() == nil {
 		part, err := parts.NextRawPart()
-		if err == io.EOF { //nolint:errorlint // a truncated e-mail causes an error that wraps io.EOF
+		if err == io.EOF { // a truncated e-mail causes an error that wraps io.EOF
 			break
 		}
 		if err != nil {

@@ -75,7 +75,7 @@ func Read(ctx context.Context, place string, ignore func(name string, content []
 
 // reader is the state of one call of Read.
 type reader struct {
-	ctx     context.Context //nolint:containedctx // a reader lives only as long as the call
+	ctx     context.Context // a reader lives only as long as the call
 	stop    context.CancelCauseFunc
 	root    string
 	ignore  func(name string, content []byte) bool
