@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -121,11 +122,38 @@ func TestShortTestsCoverEachUnitPackageWithOnlyGo(t *testing.T) {
 	}
 }
 
+// leftToLongTests matches the packages outside cmd whose tests run other programs. test/README.md names them.
+var leftToLongTests = regexp.MustCompile(`^cairn/(lab/class/course|packaging|rpc/metrics|test)(/|$)`)
+
 func TestCheckCoversEachUnitPackageOnce(t *testing.T) {
-	want := slices.DeleteFunc(slices.Clone(somePackages), func(name string) bool { return name == "cairn/test/lab" })
-	if got := newTreeForSteps(t).testedPackages(somePackages, "check-commands", "check-unit"); !slices.Equal(got, want) {
-		t.Errorf("make check tests %v, want %v", got, want)
+	packages := realPackages(t)
+	tested := newTreeForSteps(t).testedPackages(packages, "check-commands", "check-unit")
+	runs := map[string]int{}
+	for _, name := range tested {
+		runs[name]++
 	}
+	for _, name := range packages {
+		want := 1
+		if leftToLongTests.MatchString(name) {
+			want = 0
+		}
+		if runs[name] != want {
+			t.Errorf("make check tests %s %d times, want %d", name, runs[name], want)
+		}
+	}
+}
+
+// realPackages returns the packages of the repository.
+func realPackages(t *testing.T) []string {
+	t.Helper()
+	c := exec.CommandContext(t.Context(), "go", "list", "./...")
+	c.Dir = root
+	out, err := c.Output()
+	packages := strings.Fields(string(out))
+	if err != nil || !slices.Contains(packages, "cairn/cmd/cairn") {
+		t.Fatalf("go list: %v\n%s", err, out)
+	}
+	return packages
 }
 
 func TestPortableTestsCoverEachPackageWithOnlyGo(t *testing.T) {
