@@ -1,3 +1,3 @@
 // Package walletcmd contains the commands that use a wallet file: wallet and its subcommands, send, bump and cancel.
-// They sign payments themselves, so the node never sees the keys.
+// They sign payments themselves, and send the node only the signed transaction.
 package walletcmd
