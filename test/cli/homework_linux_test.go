@@ -560,14 +560,27 @@ func TestIdleHomeFetchesNoChainOfAClassOnDev(t *testing.T) {
 	sam.do("node start")
 	sam.do("node start sam --join " + code)
 	sam.do("rpc waitforblockheight 2 --node sam")
-	time.Sleep(dialTime)
-	if height := sam.status().Height; height != 0 {
-		t.Errorf("home has %d blocks of the class, and could extend them alone", height)
+	ivy := "--data-dir " + sam.u.path("ivy")
+	sam.do("node start --join " + code + " " + ivy)
+	sam.do("rpc waitforblockheight 2 " + ivy)
+	if home := sam.status(); home.Height != 0 || home.Peers != 0 {
+		t.Fatalf("home has %d peers and %d blocks of the class, which it could extend alone", home.Peers, home.Height)
+	}
+
+	// Home looks for later nodes at intervals, and does dial an inviter in a --data-dir. By then, it has seen sam too.
+	sam.do("node restart --without join --invite " + ivy)
+	sam.u.until("home dials the inviter", func() bool { return sam.dials("--node home", ivy) })
+	if sam.dials("--node home", "--node sam") || sam.dials("--node sam", "--node home") {
+		t.Error("home and sam are persistent peers")
 	}
 }
 
-// dialTime is how long a test watches that a node does not connect. A node dials the peers that it knows within 1 s.
-const dialTime = 3 * time.Second
+// dials reports whether a node has another among its persistent peers, connected or not. Flags select both nodes.
+func (d *desk) dials(from, to string) bool {
+	d.u.Helper()
+	id := testproc.Decode[rpc.NetworkInfo](d.u, d.do("rpc getnetworkinfo "+to)).ID
+	return strings.Contains(d.do("rpc getaddednodeinfo "+from), id)
+}
 
 func TestNodeThatHasLeftItsClassDoesNotFindItAgain(t *testing.T) {
 	desks := newDesks(t, 2)
@@ -588,7 +601,13 @@ func TestNodeThatHasLeftItsClassDoesNotFindItAgain(t *testing.T) {
 	teacher.do("node start")
 	teacher.do("mine generate 1")
 	sam.do("node start")
-	time.Sleep(dialTime)
+	known := sam.do("rpc getnodeaddresses 0") + sam.do("rpc getaddednodeinfo")
+	if strings.Contains(known, teacher.Address()) {
+		t.Fatalf("sam can dial the teacher: %s", known)
+	}
+	if listen := sam.status().Listen; strings.Contains(strings.Join(listen, " "), sam.Address()) {
+		t.Fatalf("the teacher can dial sam at %s", listen)
+	}
 	if height := teacher.status().Height; height != 2 {
 		t.Fatalf("the teacher has followed the homework to the height %d", height)
 	}
