@@ -42,13 +42,14 @@ type contender struct {
 
 func newContender(t *testing.T, name string, k kind, program string) *contender {
 	c := &contender{name: name, alone: start(t, k, program), costs: map[string][]float64{}}
-	c.payments = k.fund(c.alone, *roundsFlag*perRound)
+	funded := k.fund(c.alone, probeCount+*roundsFlag*perRound)
+	c.payments = funded[probeCount:]
 	c.first = c.alone.copy(t, k, program)
 	c.middle = c.alone.copy(t, k, program)
 	c.last = c.alone.copy(t, k, program)
 	c.middle.dial(c.first.Port)
 	c.last.dial(c.middle.Port)
-	awaitGossip()
+	c.first.awaitGossipTo(inHex(funded[:probeCount], nil), c.middle, c.last)
 	return c
 }
 

@@ -91,5 +91,39 @@ func (n *node) dial(port string) {
 	testproc.Until(n.T, "a peer is connected", func() bool { return testproc.Ask[int](n, "getconnectioncount") == 1 })
 }
 
-// awaitGossip waits until new links have joined the meshes, which no call reports.
-func awaitGossip() { time.Sleep(3 * time.Second) }
+// probeCount is the number of spare payments for awaitGossip.
+const probeCount = 1000
+
+// awaitGossip submits one probe after another until gossip has delivered one. That shows that new links have joined the
+// meshes, which no call reports.
+func (n *node) awaitGossip(probes []string, isDelivered func() bool) {
+	testproc.Until(n.T, "gossip has delivered a payment", func() bool {
+		if len(probes) == 0 {
+			n.T.Fatal("gossip has delivered none of the probes")
+		}
+		testproc.Ask[string](n, "sendrawtransaction", probes[0])
+		probes = probes[1:]
+		return isDelivered()
+	})
+}
+
+// awaitGossipTo is awaitGossip for a line of nodes that begins at a peer of n. It leaves their mempools empty.
+func (n *node) awaitGossipTo(probes []string, line ...*node) {
+	n.awaitGossip(probes, func() bool { return !slices.ContainsFunc(line, (*node).lacksGossip) })
+	tip := testproc.Ask[[]string](n, "generate", 1)[0]
+	for _, other := range line {
+		testproc.Until(n.T, "the probes are confirmed", func() bool {
+			return testproc.Ask[string](other, "getbestblockhash") == tip && other.pooled() == 0
+		})
+	}
+}
+
+// lacksGossip reports whether the node has received no payment by gossip. The mempool alone does not show that,
+// because Cairn also requests the mempools of its peers.
+func (n *node) lacksGossip() bool {
+	type peer struct {
+		LastTx *int64 `json:"last_transaction"` // absent in btcd
+	}
+	hasGossiped := func(p peer) bool { return p.LastTx == nil || *p.LastTx != 0 }
+	return n.pooled() == 0 || !slices.ContainsFunc(testproc.Ask[[]peer](n, "getpeerinfo"), hasGossiped)
+}
