@@ -136,17 +136,18 @@ func blockEntries(raw []byte, at Place, visit func(Entry) error) error {
 	end -= int(binary.BigEndian.Uint32(raw[end:])) + 4
 	n := int(binary.BigEndian.Uint32(raw[end:]))
 	starts := raw[end-4*n : end]
+	entries := slices.Clip(raw[:end-4*n]) // clipped, like first, so that a wrong length panics
 	var first []byte
 	for i := range n {
-		from, to := int(binary.NativeEndian.Uint32(starts[4*i:])), end-4*n
+		from, to := int(binary.NativeEndian.Uint32(starts[4*i:])), len(entries)
 		if i+1 < n {
 			to = int(binary.NativeEndian.Uint32(starts[4*i+4:]))
 		}
-		e := raw[from:to]
+		e := entries[from:to]
 		shared, rest := int(binary.NativeEndian.Uint16(e)), int(binary.NativeEndian.Uint16(e[2:]))
 		key := append(slices.Clone(first[:shared]), e[4:4+rest]...)
 		if i == 0 {
-			first = key
+			first = slices.Clip(key)
 		}
 		_, expires := binary.Uvarint(e[4+rest+2:])
 		value := 4 + rest + 2 + expires

@@ -353,6 +353,26 @@ func TestReadEntriesSkipsBlockThatEndsBeyondTable(t *testing.T) {
 	}
 }
 
+// A slice expression can reach beyond the length of a slice, into bytes that belong to no entry.
+func TestReadEntriesRejectsEntryThatExceedsItsBounds(t *testing.T) {
+	original, written := badgerTable(2)
+	keySize := uint16(len(written[0].Key) + 8)
+	second := written[0].At.Offset + int64(written[0].At.Size)
+	offsets := written[1].At.Offset + int64(written[1].At.Size)
+	for name, spoil := range map[string]func(file []byte){
+		"value ends after the entries": func(file []byte) { binary.NativeEndian.PutUint32(file[offsets+4:], uint32(offsets+1)) },
+		"prefix longer than first key": func(file []byte) { binary.NativeEndian.PutUint16(file[second:], keySize+1) },
+	} {
+		file, dir := bytes.Clone(original), t.TempDir()
+		spoil(file)
+		replaceFile(t, filepath.Join(dir, tableName), sealTable(file))
+		entries, broken := readFolder(t, dir, len(file))
+		if len(broken) != 1 || len(entries) > 1 || (len(entries) == 1 && !reflect.DeepEqual(entries[0], written[0])) {
+			t.Errorf("%s: got %+v with damage %q", name, entries, broken)
+		}
+	}
+}
+
 // The description of the damage is built once, and not again for each damaged block.
 func TestReadEntriesAllocatesLinearlyForDamagedBlocks(t *testing.T) {
 	file, written := badgerTable(2000)
